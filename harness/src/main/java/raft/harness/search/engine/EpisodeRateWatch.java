@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
+import raft.harness.search.warm.ProcessTreeTimer;
+import raft.harness.search.warm.ProcessorTimer;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +37,7 @@ final class EpisodeRateWatch implements AutoCloseable {
             return "";
         }
         if (timer == null) {
-            timer = new ProcessorTimer(hasContainers);
+            timer = new ProcessTreeTimer(hasContainers);
         }
         if (timer.isDue()) {
             cost.add(timer.lapSeconds(), position(clusters));

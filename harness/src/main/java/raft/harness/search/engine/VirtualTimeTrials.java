@@ -159,7 +159,7 @@ final class VirtualTimeTrials {
             job.mayFail = true;
             boolean isLate = false;
             Deadline patience = Deadline.NEVER;
-            try (var timer = new ProcessorTimer(pool.scheduled().subject().needsEngine())) {
+            try (var timer = pool.scheduled().startTimer()) {
                 while (pool.isRunning(job)
                         && !goesOn
                         && !isLate

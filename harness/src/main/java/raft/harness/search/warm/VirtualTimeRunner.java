@@ -24,4 +24,9 @@ public interface VirtualTimeRunner extends ScenarioRunner {
 
     /** Builds what all its clusters share, so that their starts do not wait for it. */
     void buildImages() throws IOException;
+
+    /** Begins to measure what the runs cost. */
+    default ProcessorTimer startTimer() throws IOException {
+        return new ProcessTreeTimer(subject().needsEngine());
+    }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,15 +17,15 @@ import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.TestSubjects;
 import raft.harness.search.WarmSearchResults;
 import raft.harness.search.warm.FakeRunner;
 import raft.harness.search.warm.FakeScheduler;
+import raft.harness.support.files.FileFormat;
 
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,17 +221,12 @@ final class SearchTimeTest {
     }
 
     @Test
-    @Tag("slow")
     void aDearTrialGoesOnAsTheFirstCluster() throws Exception {
         WarmSearchResults results =
                 search((run, _) -> {
                     if (run.kinds().equals(List.of(FaultKind.KILL_ONE))
                             && scheduler.clusters.isEmpty()) {
-                        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-                        while (threads.getCurrentThreadCpuTime()
-                                < Duration.ofSeconds(15).toNanos()) {
-                            Thread.onSpinWait();
-                        }
+                        scheduler.timer.spend(15);
                     }
                 });
 
@@ -255,5 +249,18 @@ final class SearchTimeTest {
                 .contains("fewer than 3 fault sequences in 60 s");
         assertThat(EpisodeRateWatch.objection(30, 2)).isEmpty();
         assertThat(EpisodeRateWatch.objection(600, 4)).isEmpty();
+    }
+
+    @Test
+    void theTrialsOfAReleaseAreRead() {
+        Path saved =
+                TestSubjects.HOME.resolve("raft-shell/src/test/releases/72a9d109/project/found");
+
+        assertThat(
+                        FileFormat.TRIAL_LINES.readLines(
+                                saved.resolve(TrialMemory.FILE), TrialMemory.Entry.class))
+                .singleElement()
+                .matches(trial ->
+                        trial.setting().startsWith("21611896") && trial.whyReal().isEmpty());
     }
 }

@@ -44,6 +44,8 @@ public final class FakeScheduler implements VirtualTimeRunner {
     /** What each cluster has played. */
     public final List<List<Scenario>> clusters = new CopyOnWriteArrayList<>();
 
+    public final FakeTimer timer = new FakeTimer();
+
     public boolean sendsAwaitedMessages = true;
     private final Path folder;
     private final BiConsumer<Played, ObjectNode> bugs;
@@ -139,4 +141,9 @@ public final class FakeScheduler implements VirtualTimeRunner {
 
     @Override
     public void buildImages() {}
+
+    @Override
+    public ProcessorTimer startTimer() {
+        return timer;
+    }
 }

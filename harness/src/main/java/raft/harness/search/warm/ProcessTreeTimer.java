@@ -1,4 +1,4 @@
-package raft.harness.search.engine;
+package raft.harness.search.warm;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Measures the processor time of this process, its descendants and its containers. */
-final class ProcessorTimer implements AutoCloseable {
+public final class ProcessTreeTimer implements ProcessorTimer {
     /** A look at all processes takes some milliseconds. */
     private static final Duration LAP_TIME = Duration.ofMillis(400);
 
@@ -23,7 +23,7 @@ final class ProcessorTimer implements AutoCloseable {
     /** What each process has used so far, by its ID. */
     private Map<Long, Duration> used = ofOwnProcesses();
 
-    ProcessorTimer(boolean hasContainers) throws IOException {
+    public ProcessTreeTimer(boolean hasContainers) throws IOException {
         this.containers = hasContainers ? new ContainerTimer() : null;
     }
 
@@ -36,15 +36,13 @@ final class ProcessorTimer implements AutoCloseable {
         return times;
     }
 
-    boolean isDue() {
+    @Override
+    public boolean isDue() {
         return lapEnd.hasPassed();
     }
 
-    /**
-     * Returns the time since the last call. Call it whenever it {@link #isDue}, because a process
-     * that has ended shows no time.
-     */
-    double lapSeconds() {
+    @Override
+    public double lapSeconds() {
         lapEnd = Deadline.after(LAP_TIME);
         Map<Long, Duration> before = used;
         used = ofOwnProcesses();
