@@ -8,6 +8,9 @@ final class MessagePackScanner implements Format.Scanner {
     private int at;
     private long missing = 1;
 
+    /** The containers that have just opened in a row. The message is at least that deep. */
+    private int openedCount;
+
     MessagePackScanner(int start) {
         at = start;
     }
@@ -23,6 +26,8 @@ final class MessagePackScanner implements Format.Scanner {
             long count = count(type, in.bigEndian(at + 1, width));
             at += 1 + width;
             missing--;
+            openedCount = MessagePack.isContainer(type) && count > 0 ? openedCount + 1 : 0;
+            Limits.checkDepth(openedCount);
             if (MessagePack.isContainer(type)) {
                 missing += MessagePack.isMap(type) ? 2 * count : count;
                 Unreadable.unless(missing <= Limits.VALUES, "a message has too many values");
