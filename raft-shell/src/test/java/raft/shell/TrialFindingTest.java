@@ -1,7 +1,6 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ final class TrialFindingTest extends ThreadsProject {
 
     @Test
     void aStallInTheTrialIsJudgedByTheMeasuredElection() throws Exception {
-        Path store = CommandRun.HOME.resolve("../shared/findings/stores");
-        assumeTrue(Files.isDirectory(store), store + " is missing");
+        Path store = Path.of("src/test/resources/stuck");
         for (String file : List.of("node.py", "raft.options")) {
             Files.copy(
                     store.resolve(file),
@@ -33,7 +31,7 @@ final class TrialFindingTest extends ThreadsProject {
                     StandardCopyOption.REPLACE_EXISTING);
         }
 
-        String said = run(1, "search --fail-fast --no-shrink --seed 1 --env TRAITS=stuck");
+        String said = run(1, "search --fail-fast --no-shrink --seed 1");
 
         assertThat(said).contains("found a stall", "In 30 s without faults");
         JsonNode results =
