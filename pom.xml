@@ -208,8 +208,9 @@
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathElements><element>${test.sharedResources}</element></additionalClasspathElements>
             <systemPropertyVariables><test.size>${test.size}</test.size></systemPropertyVariables>
-            <!-- These tests start many short-lived JVMs. The optimising JIT compiler would use half of their processor time. -->
-            <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
+            <!-- These tests start many short-lived JVMs. The optimising JIT compiler would use half of their processor time.
+                 WorkingFolder needs the two open packages. -->
+            <argLine>-XX:TieredStopAtLevel=1 ${test.jvm} --add-opens java.base/sun.nio.fs=ALL-UNNAMED --add-opens java.base/java.io=ALL-UNNAMED</argLine>
             <environmentVariables>
               <RAFT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</RAFT_JAVA_OPTIONS>
               <!-- The tests call ./raft. It must not start a second build while this one runs. -->

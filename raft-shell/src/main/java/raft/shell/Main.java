@@ -122,7 +122,7 @@ public final class Main implements Runnable {
         return Boolean.getBoolean("raft.terminal." + stream);
     }
 
-    private static Session session(PrintWriter err) {
+    static Session session(PrintWriter err) {
         Session session =
                 new Session(
                         Home.histories(),

@@ -64,26 +64,10 @@ final class AnyStoreFaultsContainersTest {
   {"id": 1, "kind": "raft-transfer", "startMillis": 1000, "endMillis": 2000},
   {"id": 2, "kind": "membership-replace", "startMillis": 3000, "endMillis": 6000}]}
 """);
-        CommandRun run =
-                CommandRun.test(
-                        folder,
-                        List.of(),
-                        "--system",
-                        "etcd",
-                        "--nodes",
-                        "3",
-                        "--plan",
-                        plan.toString(),
-                        "--time-limit",
-                        "10s",
-                        // With fewer requests, too few may overlap on a fast machine.
-                        "--rate",
-                        "90",
-                        "--concurrency",
-                        "30",
-                        "--output",
-                        "json");
-        assertThat(run.awaitEnd()).as(run.err()).isZero();
-        CommandRun.assertEachFaultIsProven(run.json());
+        // With fewer requests, too few may overlap on a fast machine.
+        String options = "--system etcd --nodes 3 --time-limit 10s --rate 90 --concurrency 30";
+
+        CommandRun.assertEachFaultIsProven(
+                CommandRun.results(folder, 0, options, "--plan", plan.toString()));
     }
 }

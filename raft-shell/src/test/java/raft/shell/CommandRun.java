@@ -170,16 +170,9 @@ final class CommandRun {
     /**
      * Runs lines in a shell whose runs are in {@code project}/histories, and goes on after errors.
      */
-    static Commands.Ended shell(Path project, String lines)
-            throws IOException, InterruptedException {
+    static Commands.Ended shell(Path project, String lines) throws IOException {
         Files.writeString(project.resolve("raft.options"), "");
-        CommandRun run =
-                start(
-                        project.resolve("shell"),
-                        project,
-                        List.of(),
-                        List.of("shell", "--keep-going", "-c", lines));
-        return new Commands.Ended(run.awaitEnd(), run.out(), run.err());
+        return Commands.inFolder(project, List.of("shell", "--keep-going", "-c", lines));
     }
 
     /** Runs the command in a working folder. */

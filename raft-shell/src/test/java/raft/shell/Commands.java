@@ -1,7 +1,11 @@
 package raft.shell;
 
 import raft.shell.command.Home;
+import raft.shell.command.SafeOutput;
 import raft.shell.live.Session;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,7 +16,39 @@ import java.util.List;
 /** Runs commands as a user types them. The commands save and look up runs in {@code root}. */
 record Commands(Path root) {
     /** The exit status and output of a command. */
-    record Ended(int status, String out, String err) {}
+    record Ended(int status, String out, String err) {
+        String said() {
+            return out + err;
+        }
+
+        JsonNode json() {
+            return JsonMapper.shared().readTree(out);
+        }
+    }
+
+    /**
+     * Runs a command as {@code ./raft} does in a user's folder, but in this JVM. A test of signals,
+     * standard input, variables or the start script needs a {@link CommandRun} instead.
+     */
+    static Ended inFolder(Path working, List<String> words) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        PrintWriter safeOut = SafeOutput.of(out, false, true);
+        PrintWriter safeErr = SafeOutput.of(err, false, true);
+        int status;
+        try (var _ = new WorkingFolder(working);
+                Session session = Main.session(safeErr)) {
+            status = Main.translated(session, words).execute(safeOut, safeErr);
+        }
+        safeOut.flush();
+        safeErr.flush();
+        return new Ended(status, out.toString(), err.toString());
+    }
+
+    /** The words of the line are separated by spaces. */
+    static Ended inFolder(Path working, String line) {
+        return inFolder(working, List.of(line.split(" ")));
+    }
 
     Ended run(String... words) {
         StringWriter out = new StringWriter();

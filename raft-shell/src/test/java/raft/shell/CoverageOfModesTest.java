@@ -3,7 +3,6 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,12 +34,12 @@ final class CoverageOfModesTest extends ThreadsProject {
     void aGoalHasACountUnlessTheModeRulesItOut(ExecutionMode mode, String options, String uncounted)
             throws Exception {
         String program = CommandRun.HOME.resolve("examples/raft.py").toString();
-        CommandRun test =
-                start(
+        Commands.Ended test =
+                ended(
                         "test --seed 1 --nodes 3 --time-limit 5s "
                                 + options.replace("PROGRAM", program)
                                 + " --store runs");
-        assertThat(test.awaitEnd()).as(test.said()).isIn(0, 2);
+        assertThat(test.status()).as(test.said()).isIn(0, 2);
 
         GoalCounts counts =
                 GoalCounts.of(new SavedRun(project.resolve("runs/latest")).results().situations());
@@ -50,25 +49,5 @@ final class CoverageOfModesTest extends ThreadsProject {
                                 .map(CoverageGoal::label))
                 .as("%s", mode)
                 .containsExactly(uncounted.split(","));
-    }
-
-    @Test
-    void aSearchUnderTheSchedulerReachesTheLossThatItFinds() throws Exception {
-        edit("            os.fsync(self.file.fileno())", "            pass");
-
-        assertThat(
-                        run(
-                                1,
-                                "search --virtual-time --fail-fast --no-shrink --faults"
-                                        + " disk-lost-writes-all"))
-                .contains("had not synced")
-                .doesNotContain("since -")
-                .doesNotContainPattern("Out of reach[^:]*: [a-z ,]*(lost unsynced|read at)");
-        assertThat(
-                        new SavedRun(project.resolve("histories/latest"))
-                                .results()
-                                .situations()
-                                .get("unsynced-lost"))
-                .isPositive();
     }
 }

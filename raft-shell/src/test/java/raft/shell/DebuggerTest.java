@@ -62,8 +62,8 @@ final class DebuggerTest extends ThreadsProject {
     @Test
     void pdbStopsBeforeTheHandlerOfTheWrongVote() throws Exception {
         edit("up_to_date = (", "up_to_date = True or (");
-        CommandRun search = start("search --virtual-time --seed 1 --fail-fast --no-shrink");
-        assertThat(search.awaitEnd()).as(search.said()).isEqualTo(1);
+        Commands.Ended search = ended("search --virtual-time --seed 1 --fail-fast --no-shrink");
+        assertThat(search.status()).as(search.said()).isEqualTo(1);
         List<String> finding =
                 search.said()
                         .lines()

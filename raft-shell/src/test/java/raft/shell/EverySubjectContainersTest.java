@@ -171,13 +171,9 @@ final class EverySubjectContainersTest {
                 "up --run 'perl node.pl {index}' --port '{8000+index}' --nodes 2 --image %s --client %s"
                         .formatted(netImage, EXAMPLES.resolve("compose/client.py"));
 
-        CommandRun shell =
-                CommandRun.start(
-                        folder.resolve("said"),
-                        folder,
-                        List.of(),
-                        List.of("shell", "--store", "runs", "-c", up + "; put 7 1"));
-
-        assertThat(shell.awaitEnd()).as(shell.said()).isZero();
+        Commands.Ended shell =
+                Commands.inFolder(
+                        folder, List.of("shell", "--store", "runs", "-c", up + "; put 7 1"));
+        assertThat(shell.status()).as(shell.said()).isZero();
     }
 }

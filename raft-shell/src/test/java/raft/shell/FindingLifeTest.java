@@ -11,14 +11,14 @@ import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 
 /** A team gates its CI on a store of one node, which keeps the searches short. */
 @Tag("containers") // Like containers, namespaces need the built lab.
 @NeedsPrograms({"python3", "gcc"})
 final class FindingLifeTest extends ThreadsProject {
-    private static final String SEARCH = "search --virtual-time --seed 1 --count 2 --faults kill";
+    private static final String SEARCH =
+            "search --virtual-time --seed 1 --count 2 --jobs 1 --faults kill";
     private static final String LOADS = "if os.path.exists(\"log\"):";
     private static final String FORGETS = "if False:";
     private static final String CRASHES =
@@ -26,20 +26,21 @@ final class FindingLifeTest extends ThreadsProject {
 
     @Test
     void aFindingIsAcceptedFixedAndComesBack() throws Exception {
-        Files.copy(
-                OneNodeProject.STORES.resolve("node.py"),
-                project.resolve("node.py"),
-                StandardCopyOption.REPLACE_EXISTING);
-        Files.writeString(
-                project.resolve("raft.options"),
-                "--run 'python3 -S node.py' --port 8000 --client 'python3 client.py' --nodes 1");
+        useOneNode();
         edit(LOADS, FORGETS);
         run(1, SEARCH + " --fail-fast");
+        Path plan =
+                Files.copy(
+                        project.resolve("histories/latest/plan.json"),
+                        project.resolve("copy.json"));
+        Path found = project.resolve("histories/latest").toRealPath();
         assertThat(run(0, "findings export"))
                 .contains("# Raft finding: a lost write", "## Steps")
                 .doesNotContain(project.toString());
 
         assertThat(run(0, "findings keep --output json")).contains("{\"name\":\"lost-write");
+        assertThat(run(1, "replay", found.toString()))
+                .contains(SAME, "CAME BACK: in exactly the original run.");
         run(1, "replay raft-findings");
         run(0, "findings accept --reason open");
         Path file;
@@ -55,6 +56,9 @@ final class FindingLifeTest extends ThreadsProject {
 
         edit(CRASHES, LOADS);
         assertThat(run(0, "replay raft-findings")).contains("FIXED", "findings keep");
+        assertThat(run(0, "replay copy.json --budget 1ms")).contains("on 0 of 1 occasion now");
+        OneNodeProject.replace(plan, "\"faults\" : 0", "\"faults\" : 7");
+        assertThat(run(255, "replay copy.json")).contains("does not fit the faults");
 
         edit(LOADS, FORGETS);
         assertThat(run(1, SEARCH + " --fail-fast --no-shrink")).contains("CAME BACK");

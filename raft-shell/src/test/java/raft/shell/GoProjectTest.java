@@ -12,7 +12,6 @@ import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /** Follows the guide with a store in Go whose clients use net/rpc. */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
@@ -60,11 +59,9 @@ final class GoProjectTest {
 
     @TempDir private Path folder;
 
-    private CommandRun run(String name, Path project, String line, int status) throws Exception {
-        CommandRun run =
-                CommandRun.start(
-                        folder.resolve(name), project, List.of(), List.of(line.split(" ")));
-        assertThat(run.awaitEnd()).as("%s%s", run.err(), run.out()).isEqualTo(status);
+    private static Commands.Ended run(Path project, String line, int status) {
+        Commands.Ended run = Commands.inFolder(project, line);
+        assertThat(run.status()).as(run.said()).isEqualTo(status);
         return run;
     }
 
@@ -79,7 +76,7 @@ final class GoProjectTest {
         Files.writeString(project.resolve("README.md"), "go run . :7001\ngo run . :7002\n");
 
         String build = "go build -o bin/store .";
-        assertThat(run("init", project, "init", 0).out()).contains(build, "raftlab_client.go");
+        assertThat(run(project, "init", 0).out()).contains(build, "raftlab_client.go");
         assertThat(
                         new ProcessBuilder(build.split(" "))
                                 .directory(project.toFile())
@@ -100,8 +97,8 @@ final class GoProjectTest {
                                 "return node.Call(\"KV.Do\", client.Pair{key, value},"
                                         + " new(string))"));
 
-        run("test", project, "test --virtual-time --faults none --time-limit 2s", 0);
-        assertThat(run("replay", project.resolve("client"), "replay", 0).out())
+        run(project, "test --virtual-time --faults none --time-limit 2s", 0);
+        assertThat(run(project.resolve("client"), "replay", 0).out())
                 .contains("has the same history and messages");
     }
 }

@@ -148,11 +148,7 @@ final class MitLabsTest {
         change("go rf.deliver(", "tester.Log(); go rf.deliver(");
         Map<Path, String> before = files();
 
-        assertThat(
-                        CommandRun.start(
-                                        folder.resolve("init"), project, List.of(), List.of("init"))
-                                .awaitEnd())
-                .isZero();
+        assertThat(Commands.inFolder(project, "init").status()).isZero();
         CommandRun test =
                 CommandRun.start(
                         folder.resolve("test"),

@@ -123,12 +123,9 @@ final class OtherSubjectsTest {
         assertThat(Showed.of(replayed, nodes)).isEqualTo(ScenarioFile.showed(file));
     }
 
-    private CommandRun inProject(String name, String... words) throws IOException {
-        return CommandRun.start(
-                folder.resolve(name),
-                Files.createDirectories(folder.resolve("my project/src")),
-                List.of(),
-                List.of(words));
+    private Commands.Ended inProject(String... words) throws IOException {
+        return Commands.inFolder(
+                Files.createDirectories(folder.resolve("my project/src")), List.of(words));
     }
 
     @Test
@@ -145,19 +142,19 @@ final class OtherSubjectsTest {
 --nodes=3 --faults none  # for now\r
 --time-limit 1s\r
 """);
-        CommandRun test = inProject("test", "test", "--nodes", "1");
-        assertThat(test.awaitEnd()).as(test.err()).isZero();
+        Commands.Ended test = inProject("test", "--nodes", "1");
+        assertThat(test.status()).as(test.err()).isZero();
         assertThat(test.err())
                 .startsWith("../raft.options: --bin 'python3 ../node.py' --faults none")
                 .contains("1 process of python3 node.py");
         assertThat(project.resolve("histories/latest/results.json")).exists();
-        CommandRun complete = inProject("complete", "shell", "-c", "up sim --nodes 1");
-        assertThat(complete.awaitEnd()).isZero();
+        Commands.Ended complete = inProject("shell", "-c", "up sim --nodes 1");
+        assertThat(complete.status()).isZero();
         assertThat(complete.err()).doesNotContain("raft.options");
 
         Files.writeString(project.resolve("raft.options"), "--bin python3 node.py");
-        CommandRun wrong = inProject("wrong", "nightly");
-        assertThat(wrong.awaitEnd()).isEqualTo(254);
+        Commands.Ended wrong = inProject("nightly");
+        assertThat(wrong.status()).isEqualTo(254);
         assertThat(wrong.err()).contains("raft.options:1: --bin needs one value");
     }
 

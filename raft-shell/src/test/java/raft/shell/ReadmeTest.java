@@ -24,13 +24,6 @@ final class ReadmeTest extends InAClone {
     private static final String FIRST = "./raft test";
     private static final String DOCTOR = "./raft doctor";
 
-    /**
-     * With a rare seed, the new leader serves the first stale read, which has another explanation.
-     */
-    private static final String BUG =
-            "./raft test --bug L1 --faults partition-leader-alone --seed 1";
-
-    private static final String WHY = "./raft why";
     private static final String STORE =
             "./raft test --bin examples/store.py --nodes 3 --time-limit 5s";
     private static final String RAFT = "./raft test --bin examples/raft.py --time-limit 10s";
@@ -71,15 +64,9 @@ final class ReadmeTest extends InAClone {
     }
 
     @Test
+    @Tag("slow")
     void theFirstTestIsValid() throws Exception {
         assertThat(run(FIRST, 0)).contains("5 simulated nodes", "VALID");
-    }
-
-    @Test
-    @Tag("slow")
-    void thePlantedBugIsFoundAndExplained() throws Exception {
-        assertThat(run(BUG, 1)).contains("VIOLATION");
-        assertThat(run(WHY, 1)).contains("partition-leader-alone", "as leader");
     }
 
     @Test

@@ -80,7 +80,7 @@ final class ReleaseContainersTest {
                 .contains("5 simulated nodes (Docker is not running)")
                 .contains("VIOLATION")
                 .contains("Report: /root/raft-lab/histories/")
-                .contains("had replaced n5 as leader")
+                .contains("partition-leader-alone", "had replaced n5 as leader")
                 .contains("benchmarks need a clone");
     }
 

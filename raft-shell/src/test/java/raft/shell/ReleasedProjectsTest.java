@@ -49,15 +49,10 @@ final class ReleasedProjectsTest {
                                 ? "raftlab_client.go --faults partition-leader-alone"
                                 : "LabClient.java --plan plan.json");
 
-        CommandRun run =
-                CommandRun.start(
-                        folder,
-                        Releases.copy(project, folder),
-                        List.of(),
-                        List.of(command.split(" ")));
+        Commands.Ended run = Commands.inFolder(Releases.copy(project, folder), command);
 
         // On a busy machine, such a short run may have too little evidence.
-        assertThat(run.awaitEnd()).as(run::said).isIn(0, 2);
+        assertThat(run.status()).as(run::said).isIn(0, 2);
         assertThat(run.json().findValues("checked").toString()).as(run::said).contains("votes");
     }
 
@@ -68,14 +63,24 @@ final class ReleasedProjectsTest {
         assumeTrue(problem.isEmpty(), problem);
         Path project = Releases.copy(Releases.FOLDER.resolve("a252b80c/project"), folder);
 
-        CommandRun run =
-                CommandRun.start(
-                        folder,
-                        project,
-                        List.of(),
-                        List.of("replay", "found/register/20270104T184852-7", "--output", "json"));
+        Commands.Ended run =
+                Commands.inFolder(project, "replay found/register/20270104T184852-7 --output json");
 
-        assertThat(run.awaitEnd()).as(run::said).isOne();
+        assertThat(run.status()).as(run::said).isOne();
         assertThat(run.json().at("/replay/program").asString()).isEqualTo("unchanged");
+    }
+
+    @Test
+    void keptFindingsAreListedAndComeBack() throws Exception {
+        String problem = Namespaces.problem();
+        assumeTrue(problem.isEmpty(), problem);
+        Path project = Releases.copy(Releases.FOLDER.resolve("72a9d109/project"), folder);
+
+        Commands.Ended list = Commands.inFolder(project, "findings");
+        Commands.Ended replay = Commands.inFolder(project, "replay raft-findings/lost-write.json");
+
+        assertThat(list.out()).contains("lost-write", "crash-systemexit-the-table-of", "accepted");
+        assertThat(replay.status()).as(replay::said).isOne();
+        assertThat(replay.out()).contains("CAME BACK");
     }
 }

@@ -41,11 +41,9 @@ final class ReplayOfRealNodesTest {
         Files.writeString(project.resolve("raft.options"), OPTIONS.formatted("--stale-reads"));
     }
 
-    private String run(int status, List<String> words) throws Exception {
-        CommandRun command = CommandRun.start(project, project, List.of(), words);
-        assertThat(command.awaitEnd(CommandRun.SEARCH_MINUTES))
-                .as(command.said())
-                .isEqualTo(status);
+    private String run(int status, List<String> words) {
+        Commands.Ended command = Commands.inFolder(project, words);
+        assertThat(command.status()).as(command.said()).isEqualTo(status);
         return command.out();
     }
 

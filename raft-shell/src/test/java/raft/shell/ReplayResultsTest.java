@@ -7,13 +7,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import raft.harness.explain.report.SavedRun;
 import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -99,16 +97,6 @@ final class ReplayResultsTest extends ThreadsProject {
                 .as(fixed.said())
                 .startsWith("FIXED: node.py has changed");
         assertThat(fixed.out()).doesNotContainPattern("storm|fault schedule|schedule \\d|VALID");
-    }
-
-    /** A test counts no failures. This count saves half of the runs. */
-    private static void countAsFrequent(Path run) throws IOException {
-        Path plan = run.resolve(SavedRun.PLAN);
-        JsonNode saved = JsonMapper.shared().readTree(plan);
-        if (saved.at("/recording/rate/failures").asInt() < 2) {
-            saved.withObject("/recording/rate").put("failures", 10).put("runs", 10);
-            Files.writeString(plan, saved.toString());
-        }
     }
 
     private JsonNode replay(int status, Path run) throws Exception {

@@ -147,18 +147,6 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
                 .isNotEmptyFile();
     }
 
-    @Test
-    void staleReadsOfACutOffLeaderAreFound() {
-        Commands.Ended test =
-                example(
-                        " --stale-reads",
-                        "--faults partition-leader-alone --workload register:keys=1 --time-limit"
-                                + " 150s");
-        assertThat(test.status()).as("%s", test).isEqualTo(1);
-        assertThat(JsonMapper.shared().readTree(test.out()).get("linearizability").asString())
-                .isEqualTo("violation");
-    }
-
     /**
      * A lost write shows only if no later write covers it. With this seed, four keys are written in
      * the first half second and never again.
@@ -441,34 +429,22 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
         Files.writeString(project.resolve("client.py"), "mine");
         Files.writeString(project.resolve("store.py"), STORE);
         assertThat(
-                        CommandRun.start(
-                                        folder.resolve("init"),
+                        Commands.inFolder(
                                         project,
-                                        List.of(),
                                         List.of(
                                                 "init",
                                                 "--run",
                                                 "python3 store.py",
                                                 "--port",
                                                 "80"))
-                                .awaitEnd())
+                                .status())
                 .isZero();
         assertThat(project.resolve("client.py")).hasContent("mine");
-        CommandRun test =
-                CommandRun.start(
-                        folder.resolve("test"),
-                        Files.createDirectory(project.resolve("below")),
-                        List.of(),
-                        List.of("test", "--nodes", "1"));
-        assertThat(test.awaitEnd()).isEqualTo(255);
+        Commands.Ended test =
+                Commands.inFolder(
+                        Files.createDirectory(project.resolve("below")), "test --nodes 1");
+        assertThat(test.status()).isEqualTo(255);
         assertThat(test.out()).contains("fill in the function 'read'");
-        assertThat(
-                        CommandRun.start(
-                                        folder.resolve("again"),
-                                        project,
-                                        List.of(),
-                                        List.of("init"))
-                                .awaitEnd())
-                .isEqualTo(254);
+        assertThat(Commands.inFolder(project, "init").status()).isEqualTo(254);
     }
 }

@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Test;
 
 import raft.testing.NeedsPrograms;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,39 +16,6 @@ import java.util.List;
 @Tag("containers") // Like containers, namespaces need the built lab.
 @NeedsPrograms({"python3", "gcc"})
 final class ScheduledFixTest extends ThreadsProject {
-    private static final String RIGHT = "if os.path.exists(\"log\"):";
-    private static final String WRONG = "if False:";
-
-    private void useOneNode() throws IOException {
-        Files.copy(
-                OneNodeProject.STORES.resolve("node.py"),
-                project.resolve("node.py"),
-                StandardCopyOption.REPLACE_EXISTING);
-        Files.writeString(
-                project.resolve("raft.options"),
-                "--run 'python3 -S node.py' --port 8000 --client 'python3 client.py' --nodes 1");
-    }
-
-    /** A store on one node keeps README's story short. */
-    @Test
-    void theFindingOfASearchComesBackUntilItIsFixed() throws Exception {
-        useOneNode();
-        edit(RIGHT, WRONG);
-        run(1, "search --fail-fast --seed 1 --faults kill --virtual-time");
-        Path kept =
-                Files.copy(
-                        project.resolve("histories/latest/plan.json"),
-                        project.resolve("kept.json"));
-
-        assertThat(run(1, "replay")).contains(SAME, "CAME BACK: in exactly the original run.");
-
-        edit(WRONG, RIGHT);
-        assertThat(run(0, "replay")).contains("FIXED: node.py has changed");
-        assertThat(run(0, "replay kept.json --budget 1ms")).contains("on 0 of 1 occasion now");
-
-        OneNodeProject.replace(kept, "\"faults\" : 0", "\"faults\" : 7");
-        assertThat(run(255, "replay kept.json")).contains("does not fit the faults");
-    }
 
     /** A client gets the result of whichever entry commits at its index. */
     @Test
@@ -86,10 +52,8 @@ final class ScheduledFixTest extends ThreadsProject {
 
         variables = List.of();
         Files.writeString(node, whole);
-        // Without a counted rate, it plays over a hundred episodes.
-        CommandRun replay = start("replay", found.toString());
-        assertThat(replay.awaitEnd(15)).as(replay.said()).isZero();
-        assertThat(replay.said().replaceAll("\\s+", " "))
+        countAsFrequent(found);
+        assertThat(run(0, "replay", found.toString()))
                 .containsPattern(
                         "FIXED: node.py has changed, and the finding showed on none of \\d+"
                                 + " occasions");

@@ -183,17 +183,17 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
     @Test
     void initWritesAClientInJavaThatCompilesAndSaysWhatIsMissing() throws Exception {
         Path project = Files.createDirectory(folder.resolve("project"));
-        assertThat(start("init", project, "init --java --run ./serve --port 80").awaitEnd())
+        assertThat(Commands.inFolder(project, "init --java --run ./serve --port 80").status())
                 .isZero();
         Path serve =
                 Files.writeString(
                         project.resolve("serve"), "#!/bin/sh\nexec python3 -m http.server 80\n");
         assertThat(serve.toFile().setExecutable(true)).isTrue();
 
-        CommandRun test =
-                start("test", Files.createDirectory(project.resolve("below")), "test --nodes 1");
-
-        assertThat(test.awaitEnd()).isEqualTo(255);
+        Commands.Ended test =
+                Commands.inFolder(
+                        Files.createDirectory(project.resolve("below")), "test --nodes 1");
+        assertThat(test.status()).isEqualTo(255);
         assertThat(test.out()).contains("fill in the function 'read'");
     }
 

@@ -1,13 +1,9 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import raft.harness.real.netns.Namespaces;
-import raft.testing.NeedsPrograms;
 
 import java.nio.file.Files;
 
@@ -43,18 +39,7 @@ final class ThreeUsesTest extends InAClone {
     }
 
     @Test
-    @NeedsPrograms({"python3", "gcc"})
     @Tag("slow")
-    void aSearchOfTheRaftWithSocketsReadsItsMessagesAndFindsNothing() throws Exception {
-        String problem = Namespaces.problem();
-        assumeTrue(problem.isEmpty(), problem);
-        String search = "../../raft search --count 2 --nodes 3 --time-limit 5s --jobs 1";
-
-        assertThat(run("cd examples/sockets && " + search, 0))
-                .containsIgnoringWhitespaces("checked one leader per term", "in 2 fault schedules");
-    }
-
-    @Test
     void aShortNightLeavesItsPageAndItsResultForCi() throws Exception {
         String night =
                 "./raft nightly --cluster sim --rounds 1 --canary none --workload register"

@@ -76,6 +76,8 @@ final class TrueDiagnosisTest {
     void aStaleReadOfNodesWithSocketsLeadsToItsLine() throws IOException {
         Commands.Ended test = testSockets(" --stale-reads", "partition-leader-alone");
         assertThat(test.status()).as("%s", test).isOne();
+        assertThat(new SavedRun(folder.resolve("runs/latest")).results().linearizability())
+                .isEqualTo("violation");
 
         Diagnosis diagnosis = DiagnosedRun.of(folder.resolve("runs/latest")).diagnosis();
         new NodeJournals(folder.resolve("runs/latest"), false).check(diagnosis);

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.explain.report.DiagnosedRun;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.explain.why.NonOccurrenceClaim;
 import raft.testing.NeedsPrograms;
@@ -29,14 +30,21 @@ final class TrueExplanationTest extends ThreadsProject {
         assertThat(
                         run(
                                 1,
-                                "search --virtual-time --seed 1 --fail-fast --faults"
+                                "search --virtual-time --seed 1 --fail-fast --jobs 1 --faults"
                                         + " disk-lost-writes-all"))
                 .contains(
                         "[power loss]",
                         "failed, in virtual time",
                         "had not synced its writes to",
                         "made the write that was lost")
-                .doesNotContain("another run");
+                .doesNotContain("another run", "since -")
+                .doesNotContainPattern("Out of reach[^:]*: [a-z ,]*(lost unsynced|read at)");
+        assertThat(
+                        new SavedRun(project.resolve("histories/latest"))
+                                .results()
+                                .situations()
+                                .get("unsynced-lost"))
+                .isPositive();
         assertThat(run(1, "why"))
                 .contains(
                         "With a plain kill in place of each power loss, the run passes.",

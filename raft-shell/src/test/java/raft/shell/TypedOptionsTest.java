@@ -21,6 +21,11 @@ final class TypedOptionsTest {
 
     private Commands.Ended raft(String options, String command) throws Exception {
         Files.writeString(project.resolve("raft.options"), options);
+        return Commands.inFolder(project, command);
+    }
+
+    private Commands.Ended raftWithHome(String options, String command) throws Exception {
+        Files.writeString(project.resolve("raft.options"), options);
         List<String> environment =
                 List.of("HOME=" + home, "JAVA_HOME=" + System.getProperty("java.home"));
         CommandRun run = CommandRun.start(home, project, environment, List.of(command.split(" ")));
@@ -73,7 +78,7 @@ final class TypedOptionsTest {
         "'', test --store=${HOME}/runs"
     })
     void pathMayBeginWithTheHomeFolder(String option, String command) throws Exception {
-        raft("--cluster sim --faults none --time-limit 1s " + option, command);
+        raftWithHome("--cluster sim --faults none --time-limit 1s " + option, command);
 
         assertThat(home.resolve("runs/latest/results.json")).exists();
         assertThat(project.toFile().list()).containsExactly("raft.options");

@@ -43,7 +43,7 @@ final class UsersFilesTest {
     void optionsAboveTheLimitAreRefused() throws Exception {
         Files.writeString(folder.resolve("raft.options"), "--run " + "{".repeat(100_000));
 
-        Commands.Ended refused = raft(List.of(), "test");
+        Commands.Ended refused = Commands.inFolder(folder, "test");
         assertThat(refused.status()).isEqualTo(254);
         assertThat(refused.err()).hasLineCount(1).contains("larger than the limit of 100 KB");
     }
@@ -56,13 +56,14 @@ final class UsersFilesTest {
         Path store = folder.resolve("mine");
 
         Commands.Ended shell =
-                raft(
-                        List.of(),
-                        "shell",
-                        "--store",
-                        store.toString(),
-                        "-c",
-                        "test; up sim --nodes 1");
+                Commands.inFolder(
+                        Files.createDirectory(folder.resolve("below")),
+                        List.of(
+                                "shell",
+                                "--store",
+                                store.toString(),
+                                "-c",
+                                "test; up sim --nodes 1"));
         assertThat(shell.status()).as(shell.err()).isZero();
         assertThat(store.resolve("register")).isNotEmptyDirectory();
         assertThat(store.resolve("shell")).isNotEmptyDirectory();

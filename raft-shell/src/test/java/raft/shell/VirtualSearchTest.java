@@ -205,8 +205,8 @@ final class VirtualSearchTest extends ThreadsProject {
                         + "            assert index == self.last_index() + 1, 'overtaken'\n"
                         + append);
         String test = "test --virtual-time --seed 1 --time-limit 20s --fault-length 4s --faults ";
-        CommandRun calm = start(test + "none");
-        assertThat(calm.awaitEnd()).as(calm.said()).isIn(0, 2);
+        Commands.Ended calm = ended(test + "none");
+        assertThat(calm.status()).as(calm.said()).isIn(0, 2);
         assertThat(run(1, test + "pause-threads --test-count 5")).contains("overtaken");
     }
 

@@ -56,29 +56,26 @@ final class VirtualTimeTest extends ThreadsProject {
         run(1, TEST + "--time-limit 6s --rate 200 --fault-length 1s --faults disk-lost-writes-all");
         Path found = project.resolve("histories/latest").toRealPath();
 
-        assertThat(
-                        run(
-                                0,
-                                "shell -c",
-                                "load latest; goto violation; why; goto 7; back 2; step; status"))
+        String script =
+                "load latest; faults; goto 1s; faults; goto violation; why; goto 7; back 2; step;"
+                        + " status";
+        assertThat(run(0, "shell -c", script))
                 .containsSubsequence(
+                        "no active faults",
+                        "fault 1: disk-lost-writes-all, since ",
                         "'why' explains it",
                         "First wrong step",
                         "at #7,",
                         "at #5,",
                         "#6 ",
                         "leader");
-        assertThat(run(0, "shell -c", "load latest; faults; goto 1s; faults"))
-                .containsSubsequence("no active faults", "fault 1: disk-lost-writes-all, since ");
         assertThat(run(254, "shell -c", "load latest; drop next")).contains("but not change it");
 
         edit(nothing, sync);
-        assertThat(run(0, "replay --budget 1s", found.toString()))
-                .contains("not the original run", "node.py has changed");
-
         // The content of a file counts, and not its time.
         Files.setLastModifiedTime(project.resolve("node.py"), FileTime.fromMillis(0));
-        assertThat(run(0, "replay --budget 1s", found.toString())).contains("node.py has changed");
+        assertThat(run(0, "replay --budget 1s", found.toString()))
+                .contains("not the original run", "node.py has changed");
     }
 
     @Test
