@@ -332,8 +332,6 @@
       <id>remaining-tests</id>
       <properties>
         <test.groups>!nightly &amp; (slow | sized | containers | browser | terminal)</test.groups>
-        <!-- These test JVMs live for minutes, so the optimising JIT compiler pays. -->
-        <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
       </properties>
     </profile>
     <!-- Runs only the long tests, one at a time: mvn -Pnightly -Dquick verify -->
