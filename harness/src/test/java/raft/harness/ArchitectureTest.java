@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,11 +33,26 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Checks the dependencies between packages. */
+@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses HARNESS =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackages("raft");
+
+    /** The iteration order of these collections changes with every start of the JVM. */
+    private static final DescribedPredicate<JavaMethodCall> UNORDERED =
+            new DescribedPredicate<>("makes an immutable set or map") {
+                @Override
+                public boolean test(JavaMethodCall call) {
+                    String owner = call.getTargetOwner().getFullName();
+                    String name = call.getName();
+                    return (owner.equals("java.util.Set") || owner.equals("java.util.Map"))
+                            && (name.equals("of")
+                                    || name.equals("copyOf")
+                                    || name.equals("ofEntries"));
+                }
+            };
 
     /** The tree in ARCHITECTURE.md is the rule. */
     @Test
@@ -120,6 +137,58 @@ final class ArchitectureTest {
                 .dependOnClassesThat(
                         JavaClass.Predicates.assignableTo(java.util.random.RandomGenerator.class)
                                 .or(JavaClass.Predicates.belongToAnyOf(Keyed.class)))
+                .check(HARNESS);
+    }
+
+    /** The simulated world must not use anything that could make two runs of one seed differ. */
+    @Test
+    void simulatedWorldIsDeterministic() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("raft.harness.virtual.sim.world", "raft.harness.plan.links")
+                .should()
+                .callMethod(System.class, "nanoTime")
+                .orShould()
+                .callMethod(System.class, "currentTimeMillis")
+                .orShould()
+                .callMethod(System.class, "identityHashCode", Object.class)
+                .orShould()
+                .callMethod(Math.class, "log", double.class)
+                .orShould()
+                .callMethod(java.util.UUID.class, "randomUUID")
+                .orShould()
+                .dependOnClassesThat()
+                .areAssignableTo(Thread.class)
+                .orShould()
+                .dependOnClassesThat()
+                .areAssignableTo(java.util.Random.class)
+                .orShould()
+                .callMethodWhere(UNORDERED)
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.util.IdentityHashMap")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAPackage("java.util.concurrent..")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAPackage("java.time..")
+                .check(HARNESS);
+    }
+
+    @Test
+    void onlyTheWorldTouchesTheNodesClasses() {
+        noClasses()
+                .that()
+                .resideInAPackage("raft.harness..")
+                .and()
+                .resideOutsideOfPackage("raft.harness.virtual.sim.world")
+                .and()
+                .doNotHaveSimpleName("PeerDecoder")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "raft.core", "raft.kv", "raft.storage", "raft.harness.virtual.sim.world")
                 .check(HARNESS);
     }
 }
