@@ -122,8 +122,8 @@ final class MaelstromOptionsTest {
     void intervalThatEarlierReleasesAcceptedStillWorks(String interval) {
         test(
                 0,
-                "--bin ../examples/raft.py --time-limit 2 --seed 1 --faults none --nemesis-interval"
-                        + " "
+                "--bin ../examples/raft.py --time-limit 2 --rate 50 --seed 1 --faults none"
+                        + " --nemesis-interval "
                         + interval);
     }
 

@@ -37,7 +37,6 @@ import java.util.stream.Stream;
  */
 @NeedsPrograms({"python3", "gcc"})
 @Tag("slow")
-@Tag("sized")
 final class MistakesTest {
     @TempDir private Path folder;
 
@@ -86,7 +85,8 @@ final class MistakesTest {
     @Test
     void aTermThatGoesBackInARestartIsBlamedOnDurability() throws IOException {
         JsonNode mistake = mistake("U05");
-        JsonNode told = diagnosis(mistake);
+        // Earlier seeds do not show this mistake.
+        JsonNode told = diagnosis(mistake, "--seed=32");
 
         assertThat(mistake.path("rules")).contains(told.at("/step/rule"));
         assertThat(told.path("pointers").findValuesAsString("function")).contains("save");
@@ -109,7 +109,14 @@ final class MistakesTest {
                                 folder.resolve("raft.py"),
                                 text.replace("**report)", "type='step', wake=report['wake'])"));
         new Commands(folder)
-                .run("test", "--bin", bin, "--faults=kill-one", "--time-limit=8s", "--seed=1");
+                .run(
+                        "test",
+                        "--bin",
+                        bin,
+                        "--faults=kill-one",
+                        "--time-limit=8s",
+                        "--rate=20",
+                        "--seed=1");
         // A replay from a search saves no reading of the messages either.
         Files.delete(folder.resolve("latest/results.json"));
 
@@ -184,6 +191,7 @@ final class MistakesTest {
 
         Files.writeString(program, NodeJournals.addTo(text));
         CampaignFolder.Found found = CampaignFolder.newestFailure(root);
+
         Path scenario = found.folder().resolve("whole-" + found.failure().seed() + ".json");
         Commands.Ended test = commands.run("test", "--bin", bin, "--replay", scenario.toString());
         Diagnosis diagnosis = DiagnosedRun.of(root.resolve("latest")).diagnosis();

@@ -291,8 +291,8 @@ final class TransactionsTest {
         String out =
                 run(
                                 0,
-                                "test -w txn-list-append --seed 1 --time-limit 8 --max-txn-length"
-                                        + " 6 --bin "
+                                "test -w txn-list-append --seed 1 --time-limit 8 --rate 40"
+                                        + " --max-txn-length 6 --bin "
                                         + raft("if kind == \"txn\":"))
                         .out();
 
@@ -309,7 +309,8 @@ final class TransactionsTest {
     @NeedsPrograms("python3")
     void staleReadsAreExplainedWithTheirCycleAndTheFaults() throws IOException {
         String test =
-                "test -w txn-list-append --seed 1 --time-limit 8 --faults partition --bin "
+                "test -w txn-list-append --seed 1 --time-limit 8 --rate 40 --faults partition --bin"
+                        + " "
                         + raft(LOCAL_READS);
         assertThat(run(0, test + " --consistency-models serializable").out())
                 .contains("operations are serializable");

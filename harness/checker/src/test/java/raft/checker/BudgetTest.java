@@ -15,7 +15,6 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
-import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +29,6 @@ import java.util.SplittableRandom;
  * Tests that a check stops when its time or memory runs out, in every phase of the check. A {@link
  * CountingClock} measures the time, so the result does not depend on the machine.
  */
-@Tag("sized")
 class BudgetTest {
     private static final Set<String> ANSWERED = Set.of("read", "get", "dequeue", "acquire");
 
@@ -132,8 +130,9 @@ class BudgetTest {
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
+    @Tag("slow")
     void aValidHistoryIsNeverCalledWrongWhereverTheSearchEnds(Model model) {
-        for (long seed = 1; seed <= Size.of(20, 200); seed++) {
+        for (long seed = 1; seed <= 200; seed++) {
             List<HistoryEvent> events = Samples.wide(model, new SplittableRandom(seed), 12);
             if (generally(events, model, Integer.MAX_VALUE) instanceof Verdict.Valid) {
                 for (int steps = 1; steps <= 60; steps++) {
@@ -225,7 +224,7 @@ class BudgetTest {
         Process child =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx40m",
+                                "-Xmx24m",
                                 "-XX:+UseSerialGC",
                                 "-cp",
                                 System.getProperty("java.class.path"),

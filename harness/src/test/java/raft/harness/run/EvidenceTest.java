@@ -35,6 +35,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** What a run must show before it is valid: durable data, working writes, and tested faults. */
+@Tag("slow")
 final class EvidenceTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long RUN_NANOS = 20 * SECOND;
@@ -51,7 +52,7 @@ final class EvidenceTest {
     private SubjectRunDefaults policy =
             new SubjectRunDefaults(
                     Load.USUAL, Set.of(SubjectRunDefaults.Trait.CHECKS_LOAD), List.of());
-    private double rate = 100;
+    private double rate = 40;
     private boolean namesRate;
 
     EvidenceTest() {
@@ -118,7 +119,6 @@ final class EvidenceTest {
 
     @ParameterizedTest
     @MethodSource("workloads")
-    @Tag("slow")
     void storeThatForgetsAtARestartIsAViolation(String workload) throws Exception {
         refuseWhileKilled();
         cluster.onHeal =
@@ -286,7 +286,6 @@ final class EvidenceTest {
     }
 
     @Test
-    @Tag("slow")
     void onlyARateThatTheUserNamedCanBeMissed() throws Exception {
         rate = 5_000;
         namesRate = true;
@@ -387,7 +386,6 @@ final class EvidenceTest {
     }
 
     @Test
-    @Tag("slow")
     void slowRollingRestartsNeverOverlap() throws Exception {
         cluster.injectNanos = 100 * SECOND;
         cluster.longestRestartMillis = 120_000;

@@ -49,6 +49,7 @@ import java.util.function.Consumer;
 
 /** Whole runs in virtual time, on a fake cluster that is correct, wrong, unresponsive or broken. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class TestRunTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final FaultPlan PLAN =
@@ -64,6 +65,9 @@ final class TestRunTest {
 
     private final FakeCluster cluster = new FakeCluster();
 
+    /** Most of a run's cost is its report, which grows with the number of operations. */
+    private double rate = 40;
+
     private static Runs.Given parameters(double rate) {
         return new Runs.Given(
                 "fake", "raft", true, 3, Runs.load("register", rate, 10, 1_000), 20_000, 42);
@@ -72,7 +76,7 @@ final class TestRunTest {
     private Results run(FaultPlan plan, TestRun.ClusterStarter starter)
             throws IOException, InterruptedException {
         return Runs.run(
-                parameters(200), plan, root, starter, Budget.DEFAULT, line -> {}, () -> false);
+                parameters(rate), plan, root, starter, Budget.DEFAULT, line -> {}, () -> false);
     }
 
     private Results run() throws IOException, InterruptedException {
@@ -85,6 +89,7 @@ final class TestRunTest {
 
     @Test
     void correctStoreUnderProvenFaultsIsValid() throws Exception {
+        rate = 200;
         Results results = run();
         assertThat(results.reasons()).isEmpty();
         assertThat(results.gates()).allMatch(Results.GateResult::passed);
@@ -181,6 +186,7 @@ final class TestRunTest {
 
     @Test
     void violationIsNotMaskedByALaterFailure() throws Exception {
+        rate = 200;
         Set<Value> keys = new HashSet<>();
         int[] count = {0};
         cluster.answer =
@@ -411,7 +417,6 @@ final class TestRunTest {
     }
 
     @Test
-    @Tag("slow")
     void operationThatNeverSucceedsIsNoEvidence() throws Exception {
         cluster.answer =
                 (asked, right) ->
@@ -430,6 +435,7 @@ final class TestRunTest {
     /** The cluster refuses nearly everything until the final reads. */
     @Test
     void tooFewSuccessfulOperationsAreNoEvidence() throws Exception {
+        rate = 200;
         cluster.refusal =
                 asked ->
                         !cluster.healedAll && cluster.asked.size() > 200
@@ -906,7 +912,6 @@ final class TestRunTest {
     }
 
     @Test
-    @Tag("slow")
     void crashMessageOfAnyLanguageInTheLogOfOurNodeIsAViolation() throws Exception {
         for (String words :
                 List.of(

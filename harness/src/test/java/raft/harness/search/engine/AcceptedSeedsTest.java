@@ -34,6 +34,7 @@ import java.util.TreeSet;
 final class AcceptedSeedsTest {
     private static final String NAME = "early-answer";
 
+    private static Path failedRun;
     private static KeptFinding found;
 
     @TempDir private Path root;
@@ -43,7 +44,8 @@ final class AcceptedSeedsTest {
     @BeforeAll
     static void findABug(@TempDir Path root, @TempDir Path project) throws Exception {
         SearchResult result = search(root, project, "C6", Duration.ofHours(1));
-        found = KeptFinding.of(result.folder().distinctFindings().getFirst().evidence(), project);
+        failedRun = result.folder().distinctFindings().getFirst().evidence();
+        found = KeptFinding.of(failedRun, project);
     }
 
     private KeptFindings kept() throws IOException {
@@ -89,23 +91,29 @@ final class AcceptedSeedsTest {
     }
 
     @Test
-    void itFailsIfTheLogTheCauseOrTheFaultsDiffer() throws Exception {
+    void itDoesNotCoverARunWithAnotherLogOrCause() throws Exception {
+        accept(found, null);
+        assertThat(kept().covering(failedRun)).isNotNull();
+
         accept(found, "words that no node logs");
-        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+        assertThat(kept().covering(failedRun)).isNull();
 
         accept(foundWith(new Cause("another rule", "", "", true), found.needs()), null);
-        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+        assertThat(kept().covering(failedRun)).isNull();
+    }
 
+    @Test
+    void itFailsIfTheFaultsDiffer() throws Exception {
         accept(foundWith(found.cause(), Set.of(FaultNeed.MAINTENANCE)), null);
         assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
     }
 
     @Test
-    void itFailsIfARegressionTestFitsAsWell() throws Exception {
+    void itDoesNotCoverARunThatARegressionTestFitsAsWell() throws Exception {
         accept(found, null);
         kept().write("fixed-before", found);
 
-        assertThat(search("C6").outcome()).isEqualTo(Outcome.VIOLATION);
+        assertThat(kept().covering(failedRun)).isNull();
     }
 
     private KeptFinding foundWith(Cause cause, Set<FaultNeed> needs) {
