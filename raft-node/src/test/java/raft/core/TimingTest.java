@@ -7,8 +7,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.testing.Size;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,19 +17,19 @@ import java.util.Random;
  * leader is stable. Otherwise the cluster may be unavailable, but it is never wrong, and it
  * recovers once the condition holds again. Runs in virtual time with an election timeout of 500 ms.
  */
-@Tag("sized")
 final class TimingTest {
     private static final long TIMEOUT_MILLIS = 500;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @Tag("slow")
     void leaderIsStableIfBroadcastsAreMuchFasterThanTheTimeout(long seed) {
         TestCluster cluster = new TestCluster(5, seed);
         cluster.delayMillisMax = 20;
         cluster.syncMillisMax = 20;
         NodeId leader = cluster.awaitSettledLeader();
         long term = cluster.node(leader).raft().term();
-        cluster.run(Size.of(30_000, 600_000));
+        cluster.run(600_000);
         assertThat(cluster.leader()).isEqualTo(leader);
         assertThat(cluster.node(leader).raft().term()).isEqualTo(term);
     }

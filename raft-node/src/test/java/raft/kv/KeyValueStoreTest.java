@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.base.Bytes;
@@ -64,6 +65,7 @@ class KeyValueStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void invalidCommandsChangeNothingAndAreRejectedDeterministically() {
         apply(put("x", "1"));
         long before = store.stateHash();

@@ -3,6 +3,7 @@ package raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import raft.client.Result;
 import java.nio.file.Path;
 
 /** Tests the consistency levels STALE and LEASE. Only a STALE read may return an old value. */
+@Tag("slow")
 final class ReadsTest {
     private static final int CALL_MILLIS = 30_000;
     private static final Bytes X = Bytes.ofText("x");

@@ -40,6 +40,7 @@ import java.util.function.IntPredicate;
 /** Checks that no write runs twice, even if answers, sessions or the leader are lost. */
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(300)
+@Tag("slow")
 final class SessionClientTest {
     private static final long MILLIS = 30_000;
     private static final Bytes LIST = Bytes.ofText("list");
@@ -59,7 +60,6 @@ final class SessionClientTest {
     }
 
     @Test
-    @Tag("slow")
     void everyWriteHappensOnceThoughEveryThirdAnswerIsLost() throws Exception {
         try (Losing way = new Losing(leader(), answer -> answer % 3 == 1);
                 SessionClient client = client(Map.of("n1", way.address()))) {
@@ -82,7 +82,6 @@ final class SessionClientTest {
     }
 
     @Test
-    @Tag("slow")
     void itFindsTheLeaderAndSurvivesItsDeath() throws Exception {
         try (SessionClient client = client(all())) {
             for (int i = 0; i < 20; i++) {
@@ -97,7 +96,6 @@ final class SessionClientTest {
 
     /** Closing the session has the same effect as its eviction by the store. */
     @Test
-    @Tag("slow")
     void aSessionThatWasForgottenIsReplaced() throws Exception {
         try (SessionClient client = client(all())) {
             assertThat(client.call(append(0), MILLIS)).isInstanceOf(Reply.Ok.class);
@@ -148,7 +146,6 @@ final class SessionClientTest {
     }
 
     @Test
-    @Tag("slow")
     void withoutAMajorityAWriteIsUnknownAndAReadRefused() throws Exception {
         String leader = cluster.awaitLeader();
         try (SessionClient client = client(Map.of(leader, cluster.node(leader).clientAddress()))) {
@@ -180,7 +177,6 @@ final class SessionClientTest {
      * An administrative request must not be sent twice, so its only attempt gets the whole timeout.
      */
     @Test
-    @Tag("slow")
     void theAnswerToAnAdministrativeRequestIsWaitedForUntilTheTimeIsUp() throws Exception {
         IntPredicate late =
                 answer -> {

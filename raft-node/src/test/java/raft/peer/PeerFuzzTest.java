@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.core.Message;
@@ -21,6 +22,7 @@ final class PeerFuzzTest {
     private static final int ROUNDS = 20_000;
 
     @Test
+    @Tag("slow")
     void randomAndMutatedBytesDoNoHarm() {
         long seed = Long.getLong("raft.seed", 20_261_123);
         System.out.println("PeerFuzzTest: repeat with -Draft.seed=" + seed);

@@ -15,7 +15,6 @@ import raft.core.LogEnd;
 import raft.core.LogWrite;
 import raft.core.NodeId;
 import raft.core.Recovered;
-import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +29,6 @@ import java.util.TreeMap;
  * Tries every kind of damage on every file of a data directory, alone and in pairs, and cuts the
  * power at each step of the recovery. The node must never forget what it has promised.
  */
-@Tag("sized")
 final class EveryDamageTest {
     private static final long BOOT = 7;
     private static final LogWrite.HardState VOTE = new LogWrite.HardState(3, new NodeId("n2"));
@@ -99,6 +97,7 @@ final class EveryDamageTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void nodeIsIntactOrRepairsItselfOrRefusesToStart(boolean withSnapshot) throws IOException {
         int count = withSnapshot ? 90 : 50;
         Map<String, byte[]> whole = directory(count, withSnapshot).cached();
@@ -110,7 +109,7 @@ final class EveryDamageTest {
         }
         Map<Ending, Integer> counts = new EnumMap<>(Ending.class);
         for (int i = 0; i < hits.size(); i++) {
-            for (int j = i; j < hits.size(); j += Size.of(7, 1)) {
+            for (int j = i; j < hits.size(); j++) {
                 List<Hit> pair = i == j ? List.of(hits.get(i)) : List.of(hits.get(i), hits.get(j));
                 Map<String, byte[]> files = new TreeMap<>(whole);
                 pair.forEach(hit -> hit.kind.apply(files, hit.name));

@@ -15,7 +15,6 @@ import raft.core.Entry;
 import raft.core.LogEnd;
 import raft.core.LogWrite;
 import raft.core.Recovered;
-import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +24,7 @@ import java.util.function.Consumer;
 /**
  * A power loss has undone the mark of the last batch, so only the log can tell what it has lost.
  */
-@Tag("sized")
+@Tag("slow")
 final class LateMarkTest {
     /**
      * @param start the offset of the last batch in {@code file}
@@ -76,9 +75,7 @@ final class LateMarkTest {
     @ParameterizedTest
     @MethodSource("logs")
     void afterAnyFlippedBitTheNodeKnowsExactlyWhereItsLogEnded(Log log) throws Exception {
-        for (int bit = 0;
-                bit < 8 * (log.end + 64);
-                bit += bit < 8 * log.start ? Size.of(7, 1) : 1) {
+        for (int bit = 0; bit < 8 * (log.end + 64); bit++) {
             int flipped = bit;
             Recovered recovered =
                     Wal.read(

@@ -31,7 +31,6 @@ import java.util.Objects;
  * one ends with a batch of several records.
  */
 @Tag("grows")
-@Tag("sized")
 final class WalDamageTest {
     private static final List<List<LogWrite>> BATCHES =
             List.of(
@@ -79,10 +78,11 @@ final class WalDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void aFlippedByteAnywhereIsNoticedAndWhatComesBeforeItStays() throws Exception {
         for (int pattern : new int[] {0x01, 0x80, 0xFF}) {
             for (String file : List.of(FIRST, LAST)) {
-                for (int at = 0; at < WalSamples.SEGMENT_BYTES; at += Size.of(13, 3, 1)) {
+                for (int at = 0; at < WalSamples.SEGMENT_BYTES; at += Size.of(3, 3, 1)) {
                     MemoryDisk damaged = disk.copy();
                     bytes(damaged, file)[at] ^= (byte) pattern;
                     checkFlip(damaged, file, at);
@@ -171,9 +171,10 @@ final class WalDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void whatIsLeftOfAFileCutShortIsUsed() throws Exception {
         for (String file : List.of(FIRST, LAST)) {
-            for (int cut = 0; cut < WalSamples.SEGMENT_BYTES; cut += Size.of(13, 3, 1)) {
+            for (int cut = 0; cut < WalSamples.SEGMENT_BYTES; cut += Size.of(3, 3, 1)) {
                 MemoryDisk truncated = disk.copy();
                 truncated.files.put(file, Arrays.copyOf(bytes(disk, file), cut));
                 int survivors = file.equals(FIRST) ? 0 : 3;

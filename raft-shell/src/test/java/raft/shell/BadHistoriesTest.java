@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * Truncated or damaged runs, runs of another version, and full disks. The commands must describe
  * problems without a stack trace, and show what is still readable.
  */
+@Tag("slow")
 final class BadHistoriesTest {
     private static final Path BAD = Path.of("../histories/corpus/bad/stale-read.jsonl");
 

@@ -23,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /** What {@code check} says about an exported history, or about a part of it. */
+@Tag("slow")
 final class ExportedPartsTest {
     private static final List<String> FORMATS = List.of("jsonl", "edn", "jepsen-log", "porcupine");
     private static final int VALID = 0;
@@ -242,7 +243,6 @@ final class ExportedPartsTest {
                 "versioned-register",
                 "retries"
             })
-    @Tag("slow")
     void noPartOfAValidRunIsAViolation(String workload) {
         Commands.Ended run =
                 commands().simulate("--seed 3 --time-limit 6s --rate 40 --workload " + workload);

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import java.util.List;
 /**
  * Checks the files of people's own tests. In their text here, ' stands for ", and / for a new row.
  */
+@Tag("slow")
 class FlatRecordsTest {
     private static final String STALE =
             """

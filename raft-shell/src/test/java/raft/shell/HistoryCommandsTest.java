@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** {@code ./raft history …} on an imported history that has a violation. */
+@Tag("slow")
 final class HistoryCommandsTest {
     private static final Path BAD = Path.of("../histories/corpus/bad/stale-read.jsonl");
 

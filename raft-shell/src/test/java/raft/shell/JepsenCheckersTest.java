@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Sets, counters, banks and unique IDs get the verdicts of Jepsen and Maelstrom. */
+@Tag("slow")
 final class JepsenCheckersTest extends HistoryChecks {
     private static final String LATE_COUNTER =
             edn(

@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import javax.xml.parsers.DocumentBuilderFactory;
 
 /** A value may have any character that JSON can express. */
+@Tag("slow")
 final class OddCharactersTest {
     private static final String ODD = "\ufffe\uffff\ufffd\ufeff\\u0000";
 

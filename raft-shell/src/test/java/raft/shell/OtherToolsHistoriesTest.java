@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Histories of Jepsen, Knossos, Porcupine and etcd get a verdict only if they were understood. */
+@Tag("slow")
 final class OtherToolsHistoriesTest extends HistoryChecks {
 
     private static final String HEADER = "{\"schema\":1,\"model\":\"cas-register\"}\n";

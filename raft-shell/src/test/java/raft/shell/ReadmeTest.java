@@ -110,6 +110,7 @@ final class ReadmeTest extends InAClone {
     }
 
     @Test
+    @Tag("slow")
     void doctorSaysThatDockerIsMissing() throws Exception {
         assertThat(run(DOCTOR, 255)).contains("no Docker daemon", "to fix: ");
     }

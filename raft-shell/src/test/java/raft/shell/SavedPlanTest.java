@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** What it means that the plan of a failed test passes. */
+@Tag("slow")
 final class SavedPlanTest {
     private static final String RUN = "--nodes 3 --seed 1 --time-limit 2s ";
 

@@ -59,6 +59,7 @@ final class ScreensTest {
     }
 
     @Test
+    @Tag("slow")
     void theDocumentShowsWhatTheShellPrints() throws IOException {
         String seen = screen(TYPED);
         String begin = "<!-- screens -->\n```\n";

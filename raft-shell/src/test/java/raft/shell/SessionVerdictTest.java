@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The verdict, the faults and the report that a cluster of the shell gets when it ends. */
+@Tag("slow")
 final class SessionVerdictTest {
     @TempDir Path folder;
 
@@ -124,7 +125,6 @@ final class SessionVerdictTest {
     }
 
     @Test
-    @Tag("slow")
     void aViolationCountsEvenIfTheUserWentBackAndChangedThePast() {
         SavedRun run =
                 after(
@@ -138,7 +138,6 @@ final class SessionVerdictTest {
     }
 
     @Test
-    @Tag("slow")
     void theBeginningOfARunThatFailsIsNotValid() {
         SavedRun run = after("load 1 --bug L1 --time-limit 10s --workload register; goto 1s");
 
@@ -149,7 +148,6 @@ final class SessionVerdictTest {
     }
 
     @Test
-    @Tag("slow")
     @NeedsPrograms("python3")
     void aProgramThatSavesNothingIsNotBlamedForWhatARestartLost() {
         SavedRun run =
@@ -164,7 +162,6 @@ final class SessionVerdictTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"up sim", "load 42 --time-limit 1s", "tour first-steps"})
-    @Tag("slow")
     void aVerbThatReplacesTheClusterSaysSoAndNamesItsReport(String line) {
         type("up sim --seed 7; put x 1");
         Path report = session.cluster().folder().resolve("report.html");

@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** Faults on a simulated cluster: their record, '--for', and the report so far. */
+@Tag("slow")
 final class ShellFaultsTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -79,7 +80,6 @@ final class ShellFaultsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    @Tag("slow")
     void thePrintedFaultsAreThoseOfTheSavedRun(long seed) {
         Random random = new Random(seed);
         PrintedFaults printed = new PrintedFaults(this::typed);
@@ -130,7 +130,6 @@ final class ShellFaultsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"goto 5s", "step 3000", "workload register; wait 3s", "try wait term>=9"})
-    @Tag("slow")
     void aFaultEndsHoweverTimePasses(String passing) {
         typed("kill n1 --for 1s; " + passing);
 

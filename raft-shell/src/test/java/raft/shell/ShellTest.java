@@ -8,6 +8,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -288,6 +289,7 @@ final class ShellTest {
      * message. The violation is gone. Without the delay, it is still there.
      */
     @Test
+    @Tag("slow")
     void oneDeliveryChangedAndTheViolationVanishes() {
         assertThat(script("load --bug C1 --find --time-limit 10s --workload register")).isZero();
         assertThat(script("goto violation")).isZero();

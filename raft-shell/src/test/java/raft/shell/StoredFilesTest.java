@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Files have versions, and files of other versions are converted or refused, never misread. */
+@Tag("slow")
 final class StoredFilesTest {
     private static final Path FIRST = Releases.FOLDER.resolve("0.1.0");
 
@@ -32,7 +33,6 @@ final class StoredFilesTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    @Tag("slow")
     void everyDataFileBeginsWithItsVersion() throws IOException {
         run("test --cluster sim --time-limit 3s --nodes 3 --seed 1 --store " + folder);
         run("sim run --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);

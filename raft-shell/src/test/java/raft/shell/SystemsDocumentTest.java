@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ final class SystemsDocumentTest {
     }
 
     @Test
+    @Tag("slow")
     void exampleCompilesWithoutAWarningAndIsLoaded() throws IOException {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         int status =

@@ -33,6 +33,7 @@ final class ThreeUsesTest extends InAClone {
     }
 
     @Test
+    @Tag("slow")
     void aSearchInTheSimulatorFindsNothing() throws Exception {
         assertThat(run("./raft search --cluster sim --count 3", 0))
                 .contains("no violation in 3 runs");

@@ -17,7 +17,6 @@ import raft.checker.model.Models;
 import raft.checker.model.Operation;
 import raft.checker.model.Samples;
 import raft.checker.samples.RandomHistories;
-import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +32,6 @@ import java.util.stream.Stream;
  * Checks that the explanations of violations are true, readable, and as small as {@link Explainer}
  * can make them.
  */
-@Tag("sized")
 class ExplanationTest {
     private static final int SHOWN_MOST = 12;
 
@@ -79,10 +77,11 @@ class ExplanationTest {
 
     /** The violations are small, so the explainer never runs out of time. */
     @Test
+    @Tag("slow")
     void randomViolationsAreExplainedByTheSmallestPart() {
         for (Model model : Samples.models()) {
             int explained = 0;
-            for (long seed = 1; explained < Size.of(10, 100); seed++) {
+            for (long seed = 1; explained < 100; seed++) {
                 List<HistoryEvent> events = Samples.history(model, new SplittableRandom(seed), 8);
                 if (!BruteForce.linearizable(events, model)) {
                     explained++;
@@ -97,6 +96,7 @@ class ExplanationTest {
      * still be short.
      */
     @Test
+    @Tag("slow")
     void mistakesInLongHistoriesAreExplainedByFewOperations() {
         for (Model model : Samples.models()) {
             int explained = 0;

@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ final class KeyOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cas-register", "list-append", "counter", "queue", "lock"})
+    @Tag("slow")
     void anOrderExplainsEverySuccessBeforeTheMisfit(String name) {
         Model model = Models.named(name);
         int violations = 0;

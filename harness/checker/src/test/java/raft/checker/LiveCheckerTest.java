@@ -12,7 +12,6 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
-import raft.testing.Size;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Tests that the live checker costs little, keeps up, and never reports a false violation. */
-@Tag("sized")
 class LiveCheckerTest {
     private static final long MEMORY_BYTES = 256L << 20;
 
@@ -28,8 +26,9 @@ class LiveCheckerTest {
      * On small histories of every model, the verdict must agree with brute force or be "unknown".
      */
     @Test
+    @Tag("slow")
     void agreesWithBruteForceWhereItIsCertain() {
-        int count = Size.of(200, 2_000);
+        int count = 2_000;
         for (Model model : Samples.models()) {
             int certainCount = 0;
             for (long seed = 1; seed <= count; seed++) {
@@ -53,8 +52,9 @@ class LiveCheckerTest {
      * operation observes its effect. That must not cause false violations.
      */
     @Test
+    @Tag("slow")
     void neverAccusesWideValidHistories() {
-        int count = Size.of(100, 1_500);
+        int count = 1_500;
         int certainCount = 0;
         for (long seed = 1; seed <= count; seed++) {
             var random = new SplittableRandom(seed);

@@ -26,7 +26,6 @@ import java.util.SplittableRandom;
  * on many small histories, and also on highly concurrent ones.
  */
 @Tag("grows")
-@Tag("sized")
 class ShortCutTest {
     static List<Model> models() {
         return Samples.models().stream()
@@ -54,10 +53,10 @@ class ShortCutTest {
     /** With up to 17 concurrent operations, a search would have to try many orders. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
+    @Tag("slow")
     void decideLongWideHistories(Model model) {
-        for (long seed = 1; seed <= Size.of(1, 3, 10); seed++) {
-            List<HistoryEvent> events =
-                    Samples.valid(model, new SplittableRandom(seed), Size.of(500, 4_000), 17);
+        for (long seed = 1; seed <= Size.of(3, 3, 10); seed++) {
+            List<HistoryEvent> events = Samples.valid(model, new SplittableRandom(seed), 4_000, 17);
             assertThat(judge(events, model))
                     .as("%s seed %d", model.name(), seed)
                     .isInstanceOf(Outcome.Fits.class);

@@ -16,7 +16,6 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
-import raft.testing.Size;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -34,7 +33,6 @@ import java.util.SplittableRandom;
  * Tests that the stream checker is never wrong and stays within its budget. This checker reads a
  * history repeatedly instead of keeping it in memory.
  */
-@Tag("sized")
 class StreamCheckerTest {
     private static final HistoryHeader HEADER =
             new HistoryHeader(HistoryHeader.SCHEMA, "", "", "", List.of(), 0);
@@ -46,8 +44,9 @@ class StreamCheckerTest {
      * On small histories of every model, the verdict must be "unknown" or agree with brute force.
      */
     @Test
+    @Tag("slow")
     void agreesWithBruteForceWhereItIsCertain() throws IOException {
-        int count = Size.of(200, 1_000);
+        int count = 1_000;
         for (Model model : Samples.models()) {
             int certainCount = 0;
             for (long seed = 1; seed <= count; seed++) {
@@ -96,6 +95,7 @@ class StreamCheckerTest {
      * stale read.
      */
     @Test
+    @Tag("slow")
     void findsAStaleReadAmongManyCrashedOperations() throws IOException {
         History history =
                 HistoryGenerator.generate(

@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,6 +180,7 @@ final class WrongAnswersTest {
 
     /** The checker must reject the history up to each answer, even without the other reads. */
     @Test
+    @Tag("slow")
     void eachWrongAnswerIsWrongByItself() {
         int count = 0;
         for (long seed = 1; seed <= 1_500; seed++) {

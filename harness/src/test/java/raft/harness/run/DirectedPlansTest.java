@@ -3,6 +3,7 @@ package raft.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Plans that name nodes, direct the clients, and leave changes of members open. */
+@Tag("slow")
 final class DirectedPlansTest {
     @TempDir private Path root;
     private final FakeCluster cluster = new FakeCluster();

@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Whole runs of stores that lack something: an operation, a leader, a fault or right answers. */
+@Tag("slow")
 final class OtherStoresTest {
     @TempDir private Path root;
 

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The score counts a planted bug only if a seed shows it. */
+@Tag("slow")
 final class PlantedBugScoreTest {
     @Test
     void aBugIsFoundAndABugWithoutItsSourceIsNotTried(@TempDir Path empty) throws Exception {

@@ -2,6 +2,7 @@ package raft.harness.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +125,7 @@ final class ShrinkerTest {
     }
 
     @Test
+    @Tag("slow")
     void aBugThatNeedsNoFaultLosesAllFaultsAndMostNodes() throws IOException {
         // This node answers a write before it is committed.
         NodeCode code = TestSubjects.ownNode("C6").code();

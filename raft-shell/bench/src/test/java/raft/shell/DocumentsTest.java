@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ final class DocumentsTest {
 
     @ParameterizedTest
     @MethodSource("raft.shell.Document#all")
+    @Tag("slow")
     void everyCommandIsAccepted(Document page) {
         assertThat(calls(page).stream().flatMap(call -> problems(call).stream())).isEmpty();
     }

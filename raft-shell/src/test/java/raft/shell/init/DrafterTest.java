@@ -2,6 +2,7 @@ package raft.shell.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
+@Tag("slow")
 final class DrafterTest {
     private static final String GO_MAIN = "package main\n\nfunc main() {}\n";
     private static final String THREE_LINES =

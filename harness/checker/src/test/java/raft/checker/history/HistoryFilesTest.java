@@ -15,7 +15,6 @@ import raft.checker.Verdict;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
-import raft.testing.Size;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,12 +28,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
-@Tag("sized")
 class HistoryFilesTest {
     private static final List<HistoryFormat> WRITTEN =
             List.copyOf(EnumSet.range(HistoryFormat.JSON_LINES, HistoryFormat.JEPSEN_JSON));
 
-    private static final int MUTATED_COUNT = Size.of(500, 10_000);
+    private static final int MUTATED_COUNT = 10_000;
 
     @TempDir private Path folder;
 
@@ -194,6 +192,7 @@ class HistoryFilesTest {
      * refuses it with a clear message.
      */
     @Test
+    @Tag("slow")
     void mutatedAndTruncatedFilesAreReadOrRefusedClearly() throws IOException {
         int read = 0;
         for (long seed = 0; seed < MUTATED_COUNT; seed++) {

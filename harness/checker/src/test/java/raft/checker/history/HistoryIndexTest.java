@@ -105,6 +105,7 @@ final class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void everyEventComesBackAlsoFromTheFileBesideTheHistory() throws IOException {
         History history = random(SEED, 8_000);
         Path file = written(history);

@@ -23,7 +23,6 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.checker.model.Invariant;
 import raft.checker.model.Model;
-import raft.testing.Size;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,9 +33,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Compares the replay of revisions with a search through all orders of a naive etcd. */
-@Tag("sized")
+@Tag("slow")
 class EtcdRevisionsTest {
-    private static final int SEEDS = Size.of(600, 6_000);
+    private static final int SEEDS = 6_000;
     private static final Store EMPTY = new Store(List.of(Map.of()));
     private static final Model NAIVE =
             Model.of(

@@ -2,6 +2,7 @@ package raft.checker.invariant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.checker.Budget;
@@ -24,6 +25,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Compares each check with a naive version of its definition, on seeded random histories. */
+@Tag("slow")
 class NaiveInvariantsTest {
     private static final int SEEDS = 4_000;
 

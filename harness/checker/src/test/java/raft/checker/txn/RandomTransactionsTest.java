@@ -32,7 +32,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks histories of correct and wrong stores, and compares the verdicts with brute force. */
-@Tag("sized")
 class RandomTransactionsTest {
 
     private static @Nullable Anomaly anomaly(History history, Isolation level) {
@@ -53,8 +52,9 @@ class RandomTransactionsTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "READ_UNCOMMITTED")
     @Tag("grows")
+    @Tag("slow")
     void everyVerdictIsThatOfBruteForce(Isolation level) {
-        int count = Size.of(1_000, 20_000, 100_000);
+        int count = Size.of(20_000, 20_000, 100_000);
         int violations = 0;
         for (int seed = 0; seed < count; seed++) {
             History history = small(seed);
@@ -110,8 +110,9 @@ class RandomTransactionsTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "READ_UNCOMMITTED")
     @Tag("grows")
+    @Tag("slow")
     void everyVerdictOnRegistersIsThatOfBruteForce(Isolation level) {
-        int count = Size.of(1_000, 20_000, 100_000);
+        int count = Size.of(20_000, 20_000, 100_000);
         int violations = 0;
         for (int seed = 0; seed < count; seed++) {
             for (History lists : List.of(small(seed), BlindWrites.history(seed))) {
@@ -130,8 +131,9 @@ class RandomTransactionsTest {
 
     /** A reader who takes the name of an anomaly to another level is not misled. */
     @Test
+    @Tag("slow")
     void anAnomalyOnRegistersBreaksEachLevelThatItsNameSays() {
-        for (int seed = 0; seed < Size.of(1_000, 20_000); seed++) {
+        for (int seed = 0; seed < 20_000; seed++) {
             History lists = BlindWrites.history(seed);
             Anomaly found = anomaly(ofRegisters(lists), Isolation.STRICT_SERIALIZABLE);
             for (Isolation level : Isolation.values()) {
@@ -145,6 +147,7 @@ class RandomTransactionsTest {
     }
 
     @Test
+    @Tag("slow")
     void orderOfValidRegistersExplainsEveryRead() {
         for (int seed = 0; seed < 100; seed++) {
             History history = ofRegisters(ListStore.history(Design.OLD_READS, seed, 200));

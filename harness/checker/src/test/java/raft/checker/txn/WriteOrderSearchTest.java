@@ -26,7 +26,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Histories that need guesses, and are too large for a search of all orders of transactions. */
-@Tag("sized")
 class WriteOrderSearchTest {
     /**
      * Each key has two writers, and each writer one reader of that key. Either reader may come
@@ -113,8 +112,9 @@ class WriteOrderSearchTest {
     @ParameterizedTest
     @EnumSource(names = {"SNAPSHOT_ISOLATION", "STRICT_SERIALIZABLE"})
     @Tag("grows")
+    @Tag("slow")
     void everyVerdictIsThatOfASearchOfAllOrdersOfWrites(Isolation level) {
-        int count = Size.of(100, 500, 20_000);
+        int count = Size.of(500, 500, 20_000);
         int validCount = 0;
         int withoutCycle = 0;
         for (int seed = 0; seed < count; seed++) {

@@ -22,6 +22,7 @@ import java.util.List;
 
 /** Checks what the clients for HTTP and Redis conclude from a node's answers. */
 @NeedsPrograms("python3")
+@Tag("slow")
 final class BuiltInClientsTest {
     private static final String HTTP =
             "--http-read 'GET /{key}' --http-write 'PUT /{key}?{value}' ";
@@ -113,7 +114,6 @@ final class BuiltInClientsTest {
                     --http-missing 404                ; read  ; 404 ; gone              ; null
                     --http-cas 'PUT /{key}' --http-unequal 409 ; cas ; 200 ; 409        ; ok
                     """)
-    @Tag("slow")
     void bareNumberMeansTheStatus(
             String options, String type, int status, String text, String expected)
             throws IOException {

@@ -2,6 +2,7 @@ package raft.harness.clients.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 
 /** The kit must never say "did not happen" about a request that may have arrived. */
 @NeedsPrograms("python3")
+@Tag("slow")
 final class PythonKitTest {
     @TempDir private Path folder;
 

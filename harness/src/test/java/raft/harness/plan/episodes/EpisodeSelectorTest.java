@@ -2,6 +2,7 @@ package raft.harness.plan.episodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.cluster.ExecutionMode;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+@Tag("slow")
 final class EpisodeSelectorTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final ClusterCapabilities THREE =

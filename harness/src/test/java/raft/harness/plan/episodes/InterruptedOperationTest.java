@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+@Tag("slow")
 final class InterruptedOperationTest {
     private static ClusterCapabilities cluster(int size, Set<FaultKind> faults) {
         return new ClusterCapabilities(
@@ -99,7 +100,6 @@ final class InterruptedOperationTest {
     }
 
     @Test
-    @Tag("slow")
     void shardsSplitTheListsAndCoverThem() {
         assertThat(play(rotation(1, 2), 20)).doesNotContainAnyElementsOf(play(rotation(2, 2), 20));
         assertThat(

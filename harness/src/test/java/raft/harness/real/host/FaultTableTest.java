@@ -3,6 +3,7 @@ package raft.harness.real.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class FaultTableTest {
     @ParameterizedTest
     @CsvSource({"'`--bin`, simulator', raft.py", "'`--bin`, real time', store.py"})
     @NeedsPrograms("python3")
+    @Tag("slow")
     void programs(String column, String example) throws Exception {
         String whyNoTools = FaultTools.find(_ -> {}).whyNot();
         assumeTrue(whyNoTools.isEmpty(), whyNoTools);

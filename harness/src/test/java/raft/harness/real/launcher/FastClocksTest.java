@@ -3,6 +3,7 @@ package raft.harness.real.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.List;
 
 /** Tests fast clocks on a Python program. */
 @NeedsPrograms("python3")
+@Tag("slow")
 final class FastClocksTest {
     /** At true speed, each wait would take longer than the test may. */
     private static final String PROGRAM =

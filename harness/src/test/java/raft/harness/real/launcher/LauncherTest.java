@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 
 /** Tests the launcher on a Python program, which tells what it sees. */
 @NeedsPrograms("python3")
+@Tag("slow")
 final class LauncherTest {
     private static final String PROGRAM =
 """
@@ -128,7 +129,6 @@ for line in sys.stdin:
     }
 
     @Test
-    @Tag("slow")
     void jumpIsNotProvenIfTheProgramReadsNoWallClock() throws IOException {
         assertThat(change(1, new FaultAction.ClockJump(N1, 5_000), true, ""))
                 .isEqualTo(Status.INDETERMINATE);

@@ -3,6 +3,7 @@ package raft.harness.search.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Tests the decisions of a search in virtual time, on nodes that only pretend to run. */
+@Tag("slow")
 final class ScheduledSearchTest {
     @TempDir private Path root;
     private final Transcript transcript = new Transcript();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import java.util.function.BiConsumer;
 
 /** Tests how a search spends its time, on nodes that only pretend to run. */
 @Timeout(120)
+@Tag("slow")
 final class SearchTimeTest {
 
     @TempDir private Path root;

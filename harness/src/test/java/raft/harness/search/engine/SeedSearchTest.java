@@ -105,6 +105,7 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void anotherBugIsNoSignThatTheSavedOneIsGone() throws Exception {
         Subject wrong = node(BUG);
         Path failures =
@@ -125,6 +126,7 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void aSavedFileCannotBringFaultsThatTheUserRulesOut() throws Exception {
         Subject wrong = node(BUG);
         search(wrong, options -> options.faults = "kill");

@@ -2,6 +2,7 @@ package raft.harness.search.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import java.util.stream.LongStream;
  * Feeds clusters that only pretend to run, as a search with a seed and a count does in virtual
  * time.
  */
+@Tag("slow")
 final class SwarmTest {
     @TempDir private Path root;
     private final List<String> notices = new ArrayList<>();

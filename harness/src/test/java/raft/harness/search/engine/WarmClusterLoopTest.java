@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Tests the decisions of the search, on nodes that only pretend to run. */
+@Tag("slow")
 final class WarmClusterLoopTest {
 
     private Path folder;

@@ -21,6 +21,7 @@ import java.util.List;
  * Merging the shards of a nightly run (a night) must give the same results as running the whole
  * night on one machine.
  */
+@Tag("slow")
 final class NightMergeTest {
     private static final List<Cell> MATRIX =
             Cell.matrix(
@@ -118,7 +119,6 @@ final class NightMergeTest {
     }
 
     @Test
-    @Tag("slow")
     void mergedNightHasTheSameTestsAndFilesAsOneMachine() throws Exception {
         NightSummary one = run("one", options(Shard.ALL, "commit 1"), Integer.MAX_VALUE);
         for (Shard shard : Shard.split(3)) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The files of a night say what has happened, also if the night went wrong. */
+@Tag("slow")
 final class NightTrustTest {
     private static final String VALID =
             "{\"verdict\":\"valid\",\"provenFaults\":{\"clock\":{\"count\":2,\"millis\":3000}}}";
@@ -297,7 +298,6 @@ final class NightTrustTest {
     }
 
     @Test
-    @Tag("slow")
     void afterAValidNightAFindingHasComeBack() throws Exception {
         night(1, (_, _, _) -> crash("here"));
         night(1, (_, _, _) -> new Night.Finished(VALID, 0));

@@ -3,6 +3,7 @@ package raft.harness.search.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The check of a fix on warm clusters, with nodes that only pretend to run. */
+@Tag("slow")
 final class AimedSearchTest {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3");

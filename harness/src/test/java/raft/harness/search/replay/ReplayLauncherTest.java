@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Replays the saved files of a finding of our own node, in the simulation. */
+@Tag("slow")
 final class ReplayLauncherTest {
     @TempDir private Path root;
     @TempDir private Path project;
@@ -84,7 +85,6 @@ final class ReplayLauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {SavedRun.PLAN, ScenarioFile.NAME})
-    @Tag("slow")
     void aCopyOfOneFileShowsTheFindingToo(String name) throws Exception {
         ReplayResult result = replay(wrong, copyOf(name));
 
@@ -95,7 +95,6 @@ final class ReplayLauncherTest {
     }
 
     @Test
-    @Tag("slow")
     void aFixNeedsAllItsRunsAndKeepsOnlyTheFirst() throws Exception {
         ReplayResult result = replay(node("B1"), copyOf(ScenarioFile.NAME));
 

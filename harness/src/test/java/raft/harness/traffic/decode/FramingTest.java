@@ -10,8 +10,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.testing.Size;
-
 import tools.jackson.databind.JsonNode;
 
 import java.io.ByteArrayOutputStream;
@@ -25,7 +23,6 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /** Checks JSON in every framing, and how the framing is chosen. */
-@Tag("sized")
 final class FramingTest {
     @SuppressWarnings("ImmutableEnumChecker")
     enum Framing {
@@ -145,10 +142,9 @@ final class FramingTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void noLengthOfTheFirstMessageMisleads(Framing framing) {
-        for (int length = 8;
-                length < (framing == Framing.BYTE ? 256 : 600);
-                length += Size.of(17, 1)) {
+        for (int length = 8; length < (framing == Framing.BYTE ? 256 : 600); length++) {
             String first = "{'a':'" + "x".repeat(length - 8) + "'}";
             String second = "{'b':'" + "y".repeat(26) + "'}";
             Wire wire = new Wire();
@@ -160,8 +156,9 @@ final class FramingTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void damageDoesNotMakeMessagesDependOnTheSplit(Framing framing) {
-        for (int seed = 1; seed < Size.of(10, 60); seed++) {
+        for (int seed = 1; seed < 60; seed++) {
             String frames = framing.frame.apply("{\"a\":[1,{\"b\":\"c\"}]}").repeat(3);
             byte[] bytes = SamplesTest.damage(seed).apply(Wire.bytes(frames));
             Wire whole = new Wire().send(CALLER, bytes).close();
@@ -266,9 +263,10 @@ final class FramingTest {
     }
 
     @Test
+    @Tag("slow")
     void randomBytesAreNeverAMessage() {
         Random random = new Random(1);
-        for (int i = 0; i < Size.of(200, 2000); i++) {
+        for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[1 + random.nextInt(200)];
             random.nextBytes(bytes);
             Wire wire = new Wire().send(CALLER, bytes).close();

@@ -7,13 +7,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.harness.traffic.decode.Connection.Side;
-import raft.testing.Size;
 
 import java.util.Random;
 import java.util.function.UnaryOperator;
 
 /** Reads recordings of real programs, as they are and with damage. */
-@Tag("sized")
 final class SamplesTest {
     @ParameterizedTest
     @MethodSource("raft.harness.traffic.decode.Sample#all")
@@ -31,8 +29,9 @@ final class SamplesTest {
 
     @ParameterizedTest
     @MethodSource("raft.harness.traffic.decode.Sample#all")
+    @Tag("slow")
     void damagedBytesGiveTheSameMessagesHoweverTheyAreSplit(Sample sample) {
-        for (int seed = 1; seed <= Size.of(5, 100); seed++) {
+        for (int seed = 1; seed <= 100; seed++) {
             Wire whole = sample.play(Sample.DECODERS, 0, damage(seed)).close();
             Wire split = sample.play(Sample.DECODERS, seed, damage(seed)).close();
             for (Side side : Side.values()) {

@@ -25,7 +25,6 @@ import java.util.Set;
 @Tag("grows")
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("sized")
 class DialectsTest {
     private static final long FIRST_SEED = Long.getLong("raft.dialects.seed", 0);
 

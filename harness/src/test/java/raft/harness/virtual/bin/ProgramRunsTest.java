@@ -31,6 +31,7 @@ import java.util.List;
  * it.
  */
 @Timeout(300)
+@Tag("slow")
 class ProgramRunsTest {
     private static final Abilities ALL = new Abilities(true, true, true);
 
@@ -71,7 +72,6 @@ class ProgramRunsTest {
                 "pass",
                 "report['snapshot'] = {'index': self.commit, 'term': self.term_at(self.commit)}"
             })
-    @Tag("slow")
     void aLogThatStartsLaterIsValid(String snapshot) throws IOException {
         String reportsLog = "        if self.changed:\n";
         ProgramRuns runs =
@@ -90,7 +90,6 @@ class ProgramRunsTest {
     }
 
     @Test
-    @Tag("slow")
     void aReplayOfAProgramWithRandomNumbersOfItsOwnIsRefused() throws IOException {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
         Recorded run = Recorded.of(runs.scenario(1, 3, 1_000, "register"), runs.code());
@@ -107,7 +106,6 @@ class ProgramRunsTest {
     }
 
     @Test
-    @Tag("slow")
     void askingForTheNextEventLosesNoMessageOfANodeThatRestarts() {
         ProgramRuns runs = runs(Python.RAFT);
 
@@ -167,7 +165,6 @@ class ProgramRunsTest {
      * Python Raft has this bug.
      */
     @Test
-    @Tag("slow")
     void truncationByOldMessagesIsFoundAndTheSavedScenarioRepeatsIt() throws Exception {
         ProgramRuns runs =
                 wrong(

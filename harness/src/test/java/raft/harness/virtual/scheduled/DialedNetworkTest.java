@@ -3,6 +3,7 @@ package raft.harness.virtual.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 
 @NeedsPrograms({"python3", "unshare", "ip"})
+@Tag("slow")
 final class DialedNetworkTest {
     private static final int PORT = 7000;
     private static final long SECOND = 1_000_000_000;

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 
 /** Tests harness/native/scheduler on single programs. */
 @NeedsPrograms({"python3", "unshare", "ip"})
+@Tag("slow")
 final class SchedulerTest {
     private static final int STATUS_FAILED = 125;
     private static final String CHANCE =
@@ -109,7 +110,6 @@ final class SchedulerTest {
     }
 
     @Test
-    @Tag("slow")
     @NeedsPrograms("g++")
     void theSeedDecidesTheRandomDeviceOfCpp() throws Exception {
         Files.writeString(
@@ -208,7 +208,6 @@ final class SchedulerTest {
     }
 
     @Test
-    @Tag("slow")
     void namesAThreadThatSpins() throws Exception {
         Ran ran = scheduled(1, "sh", "-c", "while :; do :; done");
         assertThat(ran.status).isEqualTo(STATUS_FAILED);

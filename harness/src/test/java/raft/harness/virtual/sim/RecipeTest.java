@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Each recipe must inject its faults in the order that it promises. */
+@Tag("slow")
 final class RecipeTest {
     private static final long START_MILLIS = 3_000;
     private static final long LENGTH_MILLIS = 7_000;
@@ -44,7 +45,6 @@ final class RecipeTest {
 
     @ParameterizedTest
     @EnumSource(Recipe.class)
-    @Tag("slow")
     void everyFaultStarts(Recipe recipe) {
         for (int nodeCount : new int[] {3, 4, 5}) {
             List<String> members = Scenario.members(SimOptions.defaults(7, nodeCount));

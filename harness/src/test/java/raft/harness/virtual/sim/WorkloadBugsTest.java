@@ -33,6 +33,7 @@ import java.util.List;
  * Checks that workloads report no violation on the correct node, and that some planted bugs are
  * found by the workloads made for them.
  */
+@Tag("slow")
 final class WorkloadBugsTest {
     private static final Path SOURCES = Path.of("../raft-node/src/main/java");
     private static final long MILLI = 1_000_000;
@@ -51,7 +52,6 @@ final class WorkloadBugsTest {
                 "versioned-register",
                 "retries"
             })
-    @Tag("slow")
     void correctNodeIsValid(String workload) throws Exception {
         assertThat(run(workload, NodeCode.right())).isInstanceOf(Verdict.Valid.class);
     }
@@ -63,7 +63,6 @@ final class WorkloadBugsTest {
         "X3, list-append",
         "X3, queue",
     })
-    @Tag("slow")
     void plantedBugIsFoundByTheMatchingWorkload(String bug, String workload) throws Exception {
         NodeCode code = NodeCode.planted(PlantedBug.named(bug), SOURCES);
         assertThat(run(workload, code)).isInstanceOf(Verdict.Violation.class);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
+@Tag("slow")
 final class TravelTest {
     /** Records everything that it receives. */
     private static final class Witness implements Travel.Listener {
@@ -74,7 +75,6 @@ final class TravelTest {
     }
 
     @Test
-    @Tag("slow")
     void aRecordedRunIsRepeatedEventByEvent() {
         for (long seed : new long[] {1, 2, 3, 4}) {
             Recorded recorded = Recorded.of(Scenario.ofSeed(seed, 6_000), NodeCode.right());
@@ -115,7 +115,6 @@ final class TravelTest {
      * listener.
      */
     @Test
-    @Tag("slow")
     void goingBackEndsWhereAFreshRunDoes() {
         // The run is long, so that Travel uses its second simulation, which speeds up going back.
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 40_000), NodeCode.right());
@@ -336,7 +335,6 @@ final class TravelTest {
      * violation disappear.
      */
     @Test
-    @Tag("slow")
     void oneChangedDeliveryMakesAViolationDisappear() throws IOException {
         NodeCode code =
                 NodeCode.planted(PlantedBug.named("C1"), Path.of("../raft-node/src/main/java"));
