@@ -21,6 +21,15 @@ static const struct fixed_file *find_in(const struct fixed_file *files, const ch
   return files->pattern ? files : NULL;
 }
 
+/* One read returns at most a page of lines. Which lines fit into it depends on the widths of their true numbers. */
+static void read_true_text(int descriptor, char text[static TRUE_TEXT_SIZE]) {
+  size_t size = 0;
+  for (ssize_t count; (count = pread(descriptor, text + size, TRUE_TEXT_SIZE - 1 - size, size)) > 0;) {
+    size += count;
+  }
+  text[size] = '\0';
+}
+
 static void fill(struct text *text, struct thread *thread, const struct fixed_file *file, const char *path) {
   static char true_text[TRUE_TEXT_SIZE];
   free(text->bytes);
@@ -30,8 +39,7 @@ static void fill(struct text *text, struct thread *thread, const struct fixed_fi
     fail("the scheduler is out of memory");
   }
   if (file->print) {
-    ssize_t count = pread(thread->wait.descriptor, true_text, sizeof true_text - 1, 0);
-    true_text[MAX(count, 0)] = '\0';
+    read_true_text(thread->wait.descriptor, true_text);
     file->print(&(struct reading){.thread = thread, .path = path, .true_text = true_text, .text = stream});
   } else {
     fputs(file->text, stream);

@@ -185,6 +185,13 @@ final class SchedulerTest {
         assertThat(scheduled(1, "sh", "-c", show)).isEqualTo(first);
     }
 
+    /** On current kernels, this file is longer than a page. */
+    @Test
+    void aLongFileOfStatisticsHasAllItsLines() throws Exception {
+        String[] names = {"cut", "-d", " ", "-f1", "/proc/vmstat"};
+        assertThat(scheduled(1, names)).isEqualTo(run(names));
+    }
+
     @Test
     void namesTimestampsThatShowTheTrueTime() throws Exception {
         String program =
