@@ -105,8 +105,7 @@ final class EpisodeGoalsTest {
         int size = episode.isDirected() ? 5 : Math.max(3, episode.needs().nodesMin());
         SimOptions calm = SimOptions.defaults(seed, size).calm();
         var generator =
-                new ScenarioGenerator(
-                        faults, 0, code.program() == null ? 10_000 : 5_000, Scenario.REGISTER);
+                new ScenarioGenerator(faults, 0, runMillis(episode, code), Scenario.REGISTER);
         Scenario scenario = generator.repeating(episode, calm);
         if (episode.isDirected()) {
             scenario = generator.directed(seed, size, scenario.plan());
@@ -114,5 +113,16 @@ final class EpisodeGoalsTest {
         SimRun.Result run = SimRun.run(scenario, code, null);
         assertThat(run.judgment()).isEqualTo(Judgment.VALID);
         return run.coverage().goals().reached();
+    }
+
+    /** A run repeats its episode until this time is over. */
+    private static long runMillis(Episode episode, NodeCode code) {
+        if (code.program() == null) {
+            return 10_000;
+        }
+        // Each round of this episode has a burst of a thousand writes.
+        boolean isCostly =
+                episode instanceof SimpleEpisode && episode.goal() == CoverageGoal.SNAPSHOT;
+        return isCostly ? 1_500 : 5_000;
     }
 }
