@@ -52,7 +52,6 @@
     <zookeeper.version>3.10.0</zookeeper.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
-    <asm.version>9.11.1</asm.version>
     <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <grpc.version>1.86.0</grpc.version>

@@ -22,12 +22,6 @@
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
     </dependency>
-    <!-- Renames moved types in models and drivers that were compiled against an earlier release. -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-commons</artifactId>
-      <version>${asm.version}</version>
-    </dependency>
     <!-- Planted bugs are compiled at run time, and the edited files use JSpecify's annotations. -->
     <dependency>
       <groupId>org.jspecify</groupId>

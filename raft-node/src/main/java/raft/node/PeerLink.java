@@ -95,9 +95,6 @@ final class PeerLink implements Peers.Link {
     /** Whether the peer ended the last connection with a goodbye. */
     private volatile boolean refused;
 
-    /** Whether the last connection began with {@link PeerCodec#ADDED_AT}. */
-    private boolean explained;
-
     PeerLink(
             NodeId peer,
             NodeConfig.Address address,
@@ -278,14 +275,13 @@ final class PeerLink implements Peers.Link {
 
     /**
      * The peer may have refused the last connection because it does not know that this node was
-     * added again. Says so on every second connection at most, because an earlier version refuses
-     * this too.
+     * added again.
      */
     private void explainRefusal(PeerWire connection) throws IOException {
         long addedIndex = identities.addedIndex(hello.get().nodeId());
-        explained = refused && !explained && addedIndex > 0;
+        boolean wasRefused = refused;
         refused = false;
-        if (explained) {
+        if (wasRefused && addedIndex > 0) {
             connection.write(PeerCodec.encodeAddedAt(addedIndex));
         }
     }

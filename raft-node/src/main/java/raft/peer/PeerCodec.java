@@ -42,10 +42,7 @@ public final class PeerCodec {
      */
     public static final int RECEIVING = 5;
 
-    /**
-     * The index of the entry that added the sender to the cluster. Earlier versions close the
-     * connection when they get this frame, so it is sent only after a refusal.
-     */
+    /** The index of the entry that added the sender to the cluster. It is sent after a refusal. */
     public static final int ADDED_AT = 6;
 
     private static final int PRE_VOTE_REQUEST = 16;

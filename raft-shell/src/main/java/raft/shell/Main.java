@@ -4,14 +4,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.Offer;
 import raft.harness.subject.PlaceholderException;
 import raft.harness.support.files.NewerFormatException;
 import raft.harness.support.os.SudoFiles;
+import raft.shell.command.CommandExecution;
 import raft.shell.command.Crashes;
-import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.HelpText;
 import raft.shell.command.Home;
@@ -141,9 +142,9 @@ public final class Main implements Runnable {
         Crashes crashes = Crashes.watch(err);
         Session session = session(err);
         boolean person = args.length == 0 && isTerminal("in") && isTerminal("out");
-        Dialect.Translation call = translated(session, person ? List.of("shell") : List.of(args));
+        List<String> words = person ? List.of("shell") : List.of(args);
         // A script gets the exact bytes of a value from 'client get'.
-        boolean exact = call.words().indexOf("client") == 0 && !isTerminal("out");
+        boolean exact = words.indexOf("client") == 0 && !isTerminal("out");
         PrintWriter out =
                 exact
                         ? new PrintWriter(utf8(System.out), true)
@@ -159,29 +160,17 @@ public final class Main implements Runnable {
         Runtime.getRuntime().addShutdownHook(closing);
         OwnProcess.endWithStarter();
         Leftovers.remove();
-        int status = call.execute(out, err);
+        int status = execute(session, words, out, err);
         session.close();
         out.flush();
         err.flush();
         System.exit(crashes.status(status));
     }
 
-    /**
-     * Returns the command that the arguments of {@code ./raft} mean, in this or an earlier release.
-     */
-    static Dialect.Translation translated(Session session, List<String> typed) {
-        return Dialect.Translation.of(typed, words -> inTodaysTerms(session, words));
-    }
-
-    private static Dialect.Translation inTodaysTerms(Session session, List<String> words) {
-        Dialect.Translation earlier =
-                words.isEmpty() || LISTING.contains(words.getFirst())
-                        ? null
-                        : Dialect.load().command(words, session);
-        return earlier != null
-                ? earlier
-                : new Dialect.Translation(
-                        commandLine(session, words.toArray(String[]::new)), words, "");
+    /** Runs the command that the arguments of {@code ./raft} name, and returns its exit status. */
+    static int execute(Session session, List<String> words, PrintWriter out, PrintWriter err) {
+        return CommandExecution.run(
+                commandLine(session, words.toArray(String[]::new)), words, out, err);
     }
 
     private static Writer utf8(OutputStream stream) {
@@ -192,7 +181,7 @@ public final class Main implements Runnable {
      * Creates only the commands that these arguments need, because creating all of them takes
      * longer than most commands run. For {@code --help}, their names and descriptions are enough.
      */
-    public static CommandLine commandLine(Session session, String[] words) {
+    static CommandLine commandLine(Session session, String[] words) {
         String first = words.length == 0 ? "" : words[0];
         if (LISTING.contains(first)) {
             CommandLine list = commandLine(session, List.of());
@@ -242,7 +231,7 @@ public final class Main implements Runnable {
      *
      * @param commands classes of the commands; each replaces an earlier one of the same name
      */
-    public static CommandLine commandLine(Session session, List<Class<?>> commands) {
+    static CommandLine commandLine(Session session, List<Class<?>> commands) {
         CommandLine commandLine =
                 new CommandLine(
                         new Main(),
@@ -257,7 +246,18 @@ public final class Main implements Runnable {
                                 }
                                 return made;
                             }
-                        });
+                        }) {
+                    @Override
+                    public ParseResult parseArgs(String... words) {
+                        try {
+                            return super.parseArgs(words);
+                        } catch (InitializationException e) {
+                            // picocli would print a stack trace for an @FILE that it cannot read.
+                            throw new ParameterException(
+                                    this, e.getMessage() + "; name a text file", e);
+                        }
+                    }
+                };
         for (Class<?> command : commands) {
             if (commandLine.getSubcommands().containsKey(name(command))) {
                 commandLine.getCommandSpec().removeSubcommand(name(command));
@@ -298,7 +298,7 @@ public final class Main implements Runnable {
             CommandLine commandLine, IntSupplier columns, IntSupplier sentence) {
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Path.class, TypedPaths::of);
-        commandLine.setExpandAtFiles(false); // ArgumentFiles has done that.
+
         // If a handler below fails, picocli would otherwise return 1, which means "violation".
         commandLine.setExitCodeExceptionMapper(problem -> ExitStatus.FAILURE);
         commandLine.setParameterExceptionHandler((problem, args) -> {

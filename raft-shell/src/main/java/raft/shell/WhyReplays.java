@@ -16,8 +16,8 @@ import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 import raft.harness.virtual.sim.travel.JourneyFile;
+import raft.shell.command.CommandExecution;
 import raft.shell.command.Consent;
-import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.live.Session;
@@ -94,14 +94,13 @@ final class WhyReplays {
      */
     private NodeImplementation nodesOf(String line, Path saved) {
         try (Session there = new Session(histories.root(), _ -> {})) {
-            var call = translated(there, line);
-            if (call.parser()
-                                    .parseArgs(call.words().toArray(String[]::new))
+            CommandLine parser = Main.commandLine(there);
+            if (parser.parseArgs(words(line).toArray(String[]::new))
                                     .asCommandLineList()
                                     .getLast()
                                     .getCommand()
                             instanceof SimReplayCommand replay
-                    && !call.words().stream().anyMatch(word -> word.startsWith(Consent.OPTION))) {
+                    && !words(line).stream().anyMatch(word -> word.startsWith(Consent.OPTION))) {
                 return replay.nodes();
             }
         } catch (CommandLine.ParameterException | NoSuchElementException e) { // It is no command.
@@ -113,9 +112,9 @@ final class WhyReplays {
                         + "' does not repeat a run; give a test case from its folder to 'why'");
     }
 
-    private static Dialect.Translation translated(Session session, String line) {
+    private static List<String> words(String line) {
         List<String> words = LineWords.commands(line).getFirst();
-        return Main.translated(session, words.subList(1, words.size()));
+        return words.subList(1, words.size());
     }
 
     /** Returns whether {@link #ofFile} can explain this file. */
@@ -205,18 +204,17 @@ final class WhyReplays {
     private Replayed replay(String line, Showed original, PrintWriter out, PrintWriter err) {
         List<SimReplayCommand> ran = new ArrayList<>();
         try (Session there = new Session(histories.root(), _ -> {})) {
-            var call = translated(there, line);
-            CommandLine.IExecutionStrategy usual = call.parser().getExecutionStrategy();
-            call.parser()
-                    .setExecutionStrategy(parsed -> {
-                        if (parsed.asCommandLineList().getLast().getCommand()
-                                instanceof SimReplayCommand replay) {
-                            replay.explainOnly(original);
-                            ran.add(replay);
-                        }
-                        return usual.execute(parsed);
-                    });
-            int status = call.execute(out, err);
+            CommandLine parser = Main.commandLine(there);
+            CommandLine.IExecutionStrategy usual = parser.getExecutionStrategy();
+            parser.setExecutionStrategy(parsed -> {
+                if (parsed.asCommandLineList().getLast().getCommand()
+                        instanceof SimReplayCommand replay) {
+                    replay.explainOnly(original);
+                    ran.add(replay);
+                }
+                return usual.execute(parsed);
+            });
+            int status = CommandExecution.run(parser, words(line), out, err);
             return new Replayed(
                     status,
                     ran.stream().anyMatch(SimReplayCommand::wasOtherRun),

@@ -27,17 +27,6 @@ final class ArchitectureTest {
     }
 
     @Test
-    void nothingDependsOnTheTranslationOfEarlierReleases() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackage("raft.shell.earlier")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("raft.shell.earlier")
-                .check(SHELL);
-    }
-
-    @Test
     void shellSeesOnlyTheHarnessAndTheClientProtocol() {
         noClasses()
                 .that()

@@ -38,7 +38,7 @@ record Commands(Path root) {
         int status;
         try (var _ = new WorkingFolder(working);
                 Session session = Main.session(safeErr)) {
-            status = Main.translated(session, words).execute(safeOut, safeErr);
+            status = Main.execute(session, words, safeOut, safeErr);
         }
         safeOut.flush();
         safeErr.flush();
@@ -68,8 +68,11 @@ record Commands(Path root) {
     /** Runs one command in this JVM and returns its exit status. */
     static int execute(StringWriter out, StringWriter err, String... words) {
         try (Session session = new Session(Home.histories(), line -> {})) {
-            return Main.translated(session, List.of(words))
-                    .execute(new PrintWriter(out, true), new PrintWriter(err, true));
+            return Main.execute(
+                    session,
+                    List.of(words),
+                    new PrintWriter(out, true),
+                    new PrintWriter(err, true));
         }
     }
 }

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.shell.command.Dialect;
+import picocli.CommandLine;
+
 import raft.shell.live.Session;
 import raft.shell.repl.LineWords;
 import raft.testing.InstalledPrograms;
@@ -22,7 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command lines and scripts of every release still work. */
+/** The command lines of the latest release still work, and the files of every release open. */
 final class ReleasedCommandsTest {
     private static final String PROMPT = "raft> ";
 
@@ -31,32 +33,50 @@ final class ReleasedCommandsTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    @ParameterizedTest
-    @MethodSource("raft.shell.Releases#all")
+    @Test
     @Tag("slow")
-    void everyDocumentedLineIsAccepted(Path release) throws IOException {
+    void everyDocumentedLineIsAcceptedAfterItsUpgradeStep() throws IOException {
         try (Session session = new Session(folder, _ -> {})) {
-            for (String line : Files.readAllLines(release.resolve("lines.txt"))) {
-                List<String> words = LineWords.commands(line).getFirst();
-                List<String> given = words.subList(1, words.size());
-                Dialect.Translation call =
+            for (String released : Files.readAllLines(Releases.LATEST.resolve("lines.txt"))) {
+                String line = upgraded(released);
+                List<String> all = LineWords.commands(line).getFirst();
+                String[] words = all.stream().skip(1).toArray(String[]::new);
+                CommandLine parser =
                         line.startsWith(PROMPT)
-                                ? verb(given, session)
-                                : Main.translated(session, given);
-                assertThatCode(() -> call.parser().parseArgs(call.words().toArray(String[]::new)))
-                        .as(line)
-                        .doesNotThrowAnyException();
-                assertThat(call.notice()).as(line).doesNotContain("\n");
+                                ? Verbs.commandLine(session, words[0])
+                                : Main.commandLine(session, words);
+
+                assertThatCode(() -> parser.parseArgs(words)).as(line).doesNotThrowAnyException();
             }
         }
     }
 
-    private static Dialect.Translation verb(List<String> words, Session session) {
-        Dialect.Translation earlier =
-                Dialect.load().verb(words, session, first -> Verbs.commandLine(session, first));
-        return earlier != null
-                ? earlier
-                : new Dialect.Translation(Verbs.commandLine(session, words.getFirst()), words, "");
+    /** Takes the steps of the changelog. */
+    private static String upgraded(String line) {
+        return line.replace("raft sim run", "raft search")
+                .replace("raft sim replay", "raft replay")
+                .replace("raft sim shrink", "raft shrink")
+                .replace("raft search --plan", "raft replay");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sim run",
+                "sim replay 42",
+                "sim shrink 42",
+                "search --plan plan.json",
+                "test --replay scenario.json",
+                "test --search 1s",
+                "sim seeds",
+                "sim mutants",
+                "test --plant L1",
+                "history explain",
+                "shell -c isolate"
+            })
+    void aRemovedSpellingIsRefused(String line) {
+        assertThat(Commands.execute(out, err, line.split(" "))).isEqualTo(254);
+        assertThat(err.toString()).containsPattern("no (command|option)|unknown command");
     }
 
     /** A line of results.txt: a command, its exit status, and a pattern that its output has. */
@@ -101,11 +121,7 @@ final class ReleasedCommandsTest {
     }
 
     static List<Path> scripts() throws IOException {
-        List<Path> scripts = new ArrayList<>();
-        for (Path release : Releases.all()) {
-            scripts.addAll(Releases.in(release.resolve("scripts")));
-        }
-        return scripts;
+        return Releases.in(Releases.LATEST.resolve("scripts"));
     }
 
     /** Status 1 is the violation that a script shows. */
@@ -119,28 +135,6 @@ final class ReleasedCommandsTest {
                 assertThat(engine.line(line)).as("%s%n%s%s", line, out, err).isIn(0, 1);
             }
         }
-    }
-
-    @Test
-    void oldNamesAreToldOnceOnStandardError() {
-        script(List.of("cluster up sim --seed 7", "isolate n1", "isolate n2", "get x --from n3"));
-
-        assertThat(err.toString().lines())
-                .containsExactly(
-                        "raft: 'cluster up' is now 'up'",
-                        "raft: 'isolate' is now 'partition'",
-                        "raft: '--from' is now '--node'");
-    }
-
-    @Test
-    void helpAndCompletionHaveNoOldNames() {
-        script(List.of("help", "help sim run", "help test"));
-        Commands.execute(out, err, "--help");
-        Commands.execute(out, err, "completion");
-
-        assertThat(out.toString())
-                .doesNotContain("--plant", "--histories", "minimise", "mutants", "flight");
-        assertThat(err.toString()).isEmpty();
     }
 
     private int script(List<String> lines) {

@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 public final class Releases {
     public static final Path FOLDER = CommandRun.HOME.resolve("raft-shell/src/test/releases");
 
+    /** Only the commands, fields and classes of this release must keep working. */
+    public static final Path LATEST = FOLDER.resolve("72a9d109");
+
     private Releases() {}
 
     public static List<Path> all() throws IOException {

@@ -58,15 +58,7 @@ public sealed interface Verdict {
         }
 
         public Explanation(String summary, List<HistoryEvent> events) {
-            this(summary, events, List.of(), null);
-        }
-
-        public Explanation(
-                String summary,
-                List<HistoryEvent> events,
-                List<Involved> operations,
-                @Nullable DeadEnd deadEnd) {
-            this(summary, events, operations, deadEnd, deadEnd == null ? null : deadEnd.at());
+            this(summary, events, List.of(), null, null);
         }
 
         public Explanation(

@@ -40,7 +40,7 @@ public record RequestedSettings(
     public static final RequestedSettings NOTHING =
             new RequestedSettings(
                     new Clients(null, null, null, null, Duration.ZERO, null),
-                    new Faults(null, null, null, null, null, false, null),
+                    new Faults(null, null, null, null, null, null),
                     null,
                     null);
 
@@ -73,7 +73,6 @@ public record RequestedSettings(
      * @param interval the same, in Maelstrom's way; {@code length} wins
      * @param plan the faults to repeat
      * @param planFile where the user keeps that plan
-     * @param ofEarlierRelease see {@link RequestedSettings#inEarlierRelease}
      * @param finding the violation that the plan once showed
      */
     public record Faults(
@@ -82,7 +81,6 @@ public record RequestedSettings(
             @Nullable Duration interval,
             @Nullable FaultPlan plan,
             @Nullable Path planFile,
-            boolean ofEarlierRelease,
             @Nullable FindingSignature finding) {}
 
     /**
@@ -112,13 +110,7 @@ public record RequestedSettings(
     public RequestedSettings withPlan(@Nullable FaultPlan plan, @Nullable Path file) {
         return with(
                 new Faults(
-                        faults.names,
-                        faults.length,
-                        faults.interval,
-                        plan,
-                        file,
-                        faults.ofEarlierRelease,
-                        faults.finding));
+                        faults.names, faults.length, faults.interval, plan, file, faults.finding));
     }
 
     public RequestedSettings withFinding(@Nullable FindingSignature finding) {
@@ -129,24 +121,7 @@ public record RequestedSettings(
                         faults.interval,
                         faults.plan,
                         faults.planFile,
-                        faults.ofEarlierRelease,
                         finding));
-    }
-
-    /**
-     * Returns this for a command that an earlier release printed to repeat a program's run. Such a
-     * command does not name the faults, which included neither a storm nor clocks.
-     */
-    public RequestedSettings inEarlierRelease() {
-        return with(
-                new Faults(
-                        faults.names,
-                        faults.length,
-                        faults.interval,
-                        faults.plan,
-                        faults.planFile,
-                        true,
-                        faults.finding));
     }
 
     /**
@@ -154,9 +129,7 @@ public record RequestedSettings(
      * --faults}.
      */
     public RequestedSettings withFaults(String names) {
-        return with(
-                new Faults(
-                        names, faults.length, faults.interval, null, null, false, faults.finding));
+        return with(new Faults(names, faults.length, faults.interval, null, null, faults.finding));
     }
 
     public RequestedSettings withAvailability(@Nullable Double share) {

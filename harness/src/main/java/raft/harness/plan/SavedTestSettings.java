@@ -45,7 +45,6 @@ public record SavedTestSettings(
                         null,
                         null,
                         null,
-                        false,
                         null),
                 millis(timeMillis),
                 availability);

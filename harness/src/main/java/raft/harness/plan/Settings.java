@@ -111,9 +111,7 @@ public record Settings(
             // for.
             return FaultChoice.NO_FAULTS;
         }
-        if (faults.ofEarlierRelease()) {
-            return policy.without(List.of(Family.CLOCK)).usualFaults();
-        }
+
         boolean hasOwnPace = faults.length() != null || faults.interval() != null;
         return policy.storm() != null && nodeCount >= STORM_NODES_MIN && !hasOwnPace
                 ? FaultChoice.STORM
@@ -237,14 +235,6 @@ public record Settings(
     /** Returns whether the user has chosen the faults one by one. */
     public boolean namesSingleFaults() {
         return asked.faults().names() != null && !isStorm();
-    }
-
-    /** Returns whether {@link RequestedSettings#inEarlierRelease} has decided the faults. */
-    public boolean hasEarlierFaults() {
-        return asked.faults().ofEarlierRelease()
-                && asked.faults().names() == null
-                && asked.availability() == null
-                && plan() == null;
     }
 
     /** Returns whether the faults follow the nodes' own timers; see {@link FaultPlan#isPaced}. */

@@ -21,7 +21,7 @@ final class SettingsTest {
     private static RequestedSettings faults(String names) {
         return new RequestedSettings(
                 new RequestedSettings.Clients(null, null, null, null, Duration.ZERO, null),
-                new RequestedSettings.Faults(names, null, null, null, null, false, null),
+                new RequestedSettings.Faults(names, null, null, null, null, null),
                 null,
                 null);
     }
@@ -52,20 +52,6 @@ final class SettingsTest {
         assertThat(two.faults().names()).isEqualTo(SubjectRunDefaults.USUAL_FAULTS);
         assertThat(of(faults("storm"), SubjectRunDefaults.REAL_TIME_PROGRAM).isUnaskedStorm())
                 .isFalse();
-    }
-
-    @Test
-    void commandOfAnEarlierReleaseGetsNeitherStormNorClocks() {
-        assertThat(
-                        of(NOTHING.inEarlierRelease(), SubjectRunDefaults.REAL_TIME_PROGRAM)
-                                .faults()
-                                .names())
-                .isEqualTo("partition,kill,pause");
-        assertThat(
-                        of(faults("clock").inEarlierRelease(), SubjectRunDefaults.PROGRAM)
-                                .faults()
-                                .names())
-                .isEqualTo("clock");
     }
 
     @Test
@@ -104,7 +90,7 @@ final class SettingsTest {
                         new RequestedSettings.Clients(
                                 "set", 50.0, 3, Duration.ofSeconds(1), Duration.ZERO, null),
                         new RequestedSettings.Faults(
-                                "kill", Duration.ofSeconds(9), null, null, null, false, null),
+                                "kill", Duration.ofSeconds(9), null, null, null, null),
                         Duration.ofSeconds(10),
                         null);
         Settings settings = of(all, SubjectRunDefaults.STORE);

@@ -40,7 +40,7 @@ public final class Runs {
                                     null,
                                     Duration.ZERO,
                                     null),
-                            new RequestedSettings.Faults(null, null, null, plan, null, false, null),
+                            new RequestedSettings.Faults(null, null, null, plan, null, null),
                             null,
                             null);
             return new Settings(

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.shell.command.Dialect;
 import raft.shell.live.Session;
 
 import java.io.IOException;
@@ -33,8 +32,11 @@ final class BenchCommandsTest {
 
     private int execute(String line) {
         try (Session session = new Session(folder, _ -> {})) {
-            return Main.translated(session, List.of(line.split(" ", -1)))
-                    .execute(new PrintWriter(out, true), new PrintWriter(err, true));
+            return Main.execute(
+                    session,
+                    List.of(line.split(" ", -1)),
+                    new PrintWriter(out, true),
+                    new PrintWriter(err, true));
         }
     }
 
@@ -46,22 +48,17 @@ final class BenchCommandsTest {
         assertThat(out.toString().lines()).allMatch(line -> line.length() <= 100);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.1.0", "102b84c4"})
-    void releasedLinesAreAccepted(String release) throws IOException {
+    @Test
+    void releasedLinesAreAccepted() throws IOException {
         List<String> lines =
-                Files.readAllLines(Path.of("../src/test/releases", release, "lines.txt")).stream()
+                Files.readAllLines(Path.of("../src/test/releases/72a9d109/lines.txt")).stream()
                         .filter(line -> line.matches("\\./raft (dev )?bench .*"))
                         .toList();
         assertThat(lines).isNotEmpty();
         try (Session session = new Session(folder, _ -> {})) {
             for (String line : lines) {
-                List<String> words = List.of(line.split(" ", -1));
-                Dialect.Translation call = Main.translated(session, words.subList(1, words.size()));
-                assertThat(
-                                call.parser()
-                                        .parseArgs(call.words().toArray(String[]::new))
-                                        .asCommandLineList())
+                String[] words = line.substring("./raft ".length()).split(" ", -1);
+                assertThat(Main.commandLine(session, words).parseArgs(words).asCommandLineList())
                         .as(line)
                         .hasSize(4);
             }
@@ -79,7 +76,6 @@ final class BenchCommandsTest {
                         "raft.storage..",
                         "raft.peer..",
                         "raft.node..",
-                        "raft.shell.earlier",
                         "com.github.dockerjava..")
                 .check(new ClassFileImporter().importPackages("raft.shell.bench"));
     }

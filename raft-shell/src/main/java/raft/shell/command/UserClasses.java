@@ -3,6 +3,7 @@ package raft.shell.command;
 import java.io.File;
 import java.net.MalformedURLException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public final class UserClasses {
                 throw new IllegalArgumentException("cannot read " + option + " " + entry, e);
             }
         }
-        return Dialect.load().loader(urls.toArray(URL[]::new));
+        return new URLClassLoader(urls.toArray(URL[]::new), UserClasses.class.getClassLoader());
     }
 
     private static List<String> entries(String path) {

@@ -95,30 +95,31 @@ public final class ClusterCommand {
                 "  attach               list the other clusters on this machine",
                 "  attach rmiab3k1"
             })
-    public static class Attach extends Verb {
+    public static final class Attach extends Verb {
         @Parameters(
                 index = "0",
                 arity = "0..1",
                 paramLabel = "CLUSTER",
                 description = "the cluster's id, or the folder of its run (default: list all)")
-        protected @Nullable String id;
+        @Nullable String id;
 
         @Mixin Consent consent = new Consent();
 
         @Override
         public Integer call() throws IOException, InterruptedException {
             String wanted = id;
-            return wanted == null ? list(new ArrayList<>(), new ArrayList<>()) : join(wanted);
+            return wanted == null ? list() : join(wanted);
         }
 
-        protected static List<RunningCluster> joinable() {
+        private static List<RunningCluster> joinable() {
             return others().stream()
                     .filter(one -> !one.isLeftBehind() && !one.nodes().isEmpty())
                     .toList();
         }
 
-        /** Adds the other clusters to the lists, and prints one of the lists. */
-        protected int list(List<Map<String, Object>> objects, List<String> lines) {
+        private int list() {
+            List<Map<String, Object>> objects = new ArrayList<>();
+            List<String> lines = new ArrayList<>();
             for (RunningCluster cluster : others()) {
                 List<String> faults = activeFaults(cluster.record());
                 Map<String, Object> object = new LinkedHashMap<>();

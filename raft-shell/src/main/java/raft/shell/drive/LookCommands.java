@@ -65,7 +65,7 @@ public final class LookCommands {
                 "  status",
                 "  status --output json"
             })
-    public static class Status extends Verb {
+    public static final class Status extends Verb {
         @Override
         public Integer call() throws InterruptedException {
             List<NodeStatus> nodes = cluster().statuses();

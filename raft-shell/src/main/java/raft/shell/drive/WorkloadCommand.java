@@ -40,7 +40,7 @@ import java.util.stream.Stream;
             "  workload                        results so far",
             "  workload stop"
         })
-public class WorkloadCommand extends Verb {
+public final class WorkloadCommand extends Verb {
     private static final String STOP = "stop";
 
     @Parameters(
@@ -96,7 +96,7 @@ public class WorkloadCommand extends Verb {
         return 0;
     }
 
-    protected String state(boolean running) {
+    private static String state(boolean running) {
         return running ? "is running" : "has stopped";
     }
 

@@ -70,7 +70,7 @@ public final class FaultCommands {
                 "  heal n2              all faults that involve n2",
                 "  heal partition       all partitions"
             })
-    public static class Heal extends FaultCommand {
+    public static final class Heal extends FaultCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "FAULT",

@@ -89,7 +89,7 @@ public final class NodeFaultCommands {
                 "  start n3",
                 "  start all"
             })
-    public static class Start extends FaultCommand {
+    public static final class Start extends FaultCommand {
         @Parameters(arity = "1..*", paramLabel = "NODE|all", description = "nodes, or 'all'")
         List<String> nodes = List.of();
 
@@ -98,7 +98,7 @@ public final class NodeFaultCommands {
             boolean all = nodes.equals(List.of("all"));
             List<FaultInForce> faults = new ArrayList<>();
             for (String node : nodes(nodes)) {
-                List<FaultInForce> ofNode = active(node, this::undoes);
+                List<FaultInForce> ofNode = active(node, Start::undoes);
                 if (ofNode.isEmpty() && !all) {
                     throw new UsageException(
                             "you did not kill, stop or pause "
@@ -111,7 +111,7 @@ public final class NodeFaultCommands {
         }
 
         /** Returns whether this verb heals such a fault. */
-        protected boolean undoes(FaultAction action) {
+        private static boolean undoes(FaultAction action) {
             return action instanceof FaultAction.Kill
                     || action instanceof FaultAction.Stop
                     || action instanceof FaultAction.Pause

@@ -1,15 +1,29 @@
 package raft.shell.history;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
+import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.PerfettoExport;
 import raft.shell.live.UsageException;
 
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 
 /** {@code history export}: a history for other tools. */
 @Command(
@@ -29,7 +43,7 @@ import java.util.Locale;
             "  perfetto    trace events for ui.perfetto.dev and chrome://tracing",
             "Example: raft history export latest --format edn --file history.edn"
         })
-final class ExportCommand extends Export {
+final class ExportCommand implements Callable<Integer> {
     /** The formats; their names on the command line have a "-" instead of a "_". */
     enum Format {
         JSONL,
@@ -49,6 +63,22 @@ final class ExportCommand extends Export {
         }
     }
 
+    @Parameters(
+            paramLabel = "RUN",
+            defaultValue = "latest",
+            description = "a recorded run (default: latest)")
+    private String run = "latest";
+
+    @Mixin private Histories histories = new Histories();
+
+    @Mixin private FilterOptions filter = new FilterOptions();
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "file to write (default: standard output)")
+    private @Nullable Path file;
+
     @Option(
             names = "--format",
             required = true,
@@ -62,18 +92,66 @@ final class ExportCommand extends Export {
             throw new UsageException(
                     "--format " + format + " is not JSON; add --file, or use --output text");
         }
-        return super.call();
+        try (HistoryIndex history = histories.open(run)) {
+            Selection selection = select(history);
+            if (file == null) {
+                var out = new BufferedWriter(histories.out());
+                write(selection, out);
+                out.flush();
+            } else {
+                toFile(selection, file);
+            }
+        }
+        return 0;
     }
 
-    @Override
-    protected String summary(Selection selection) {
+    private Selection select(HistoryIndex history) {
+        ClientNames clients = histories.clients(run, history);
+        HistoryIndex.Filter events = filter.filter(histories);
+        BitSet matching = filter.matching(history, clients, events, histories);
+        if (filter.selectsOperations()) {
+            // --filter and --client choose among operations, which make sense only with the faults.
+            PerfettoExport.matching(history, events).stream()
+                    .filter(event -> history.process(event) == HistoryEvent.NEMESIS)
+                    .forEach(matching::set);
+        }
+        return new Selection(history, PerfettoExport.wholeOperations(history, matching), clients);
+    }
+
+    private void toFile(Selection selection, Path target) throws IOException {
+        if (Files.isDirectory(target)) {
+            throw histories.usage("--file " + target + " is a folder; name a file in it");
+        }
+        if (Files.exists(target) && Files.isSameFile(target, Histories.file(histories.find(run)))) {
+            throw histories.usage(
+                    "--file " + target + " is the history that you export; choose another file");
+        }
+        try {
+            ExportFile.write(target, out -> write(selection, out));
+        } catch (IOException e) {
+            throw Histories.cannotWrite(target, e);
+        }
+        int count = selection.events().length;
+        if (histories.json()) {
+            histories
+                    .out()
+                    .println(
+                            JsonMapper.shared()
+                                    .createObjectNode()
+                                    .put("file", target.toString())
+                                    .put("events", count));
+        } else {
+            histories.err().println(summary(selection) + " written to " + target);
+        }
+    }
+
+    private String summary(Selection selection) {
         return format == Format.CSV
                 ? selection.operations().count() + " operations"
-                : super.summary(selection);
+                : selection.events().length + " events";
     }
 
-    @Override
-    protected void write(Selection selection, Writer out) throws IOException {
+    private void write(Selection selection, Writer out) throws IOException {
         switch (format) {
             case JSONL -> selection.export(HistoryFormat.JSON_LINES, out);
             case EDN -> selection.export(HistoryFormat.EDN, out);

@@ -11,7 +11,6 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
 import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.NodeLogLines;
-import raft.harness.explain.report.TextTimeline;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,10 +49,6 @@ final class ShowCommand implements Callable<Integer> {
 
     @Option(names = "--timeline", description = "draw faults and the operations of each client")
     private boolean timeline;
-
-    /** The command "history timeline" of 0.1.0 has a row for each process. */
-    @Option(names = "--by-process", hidden = true)
-    private boolean byProcess;
 
     @Option(
             names = "--operations",
@@ -115,9 +110,9 @@ final class ShowCommand implements Callable<Integer> {
                 asked = between(asked, from, history.timeNanos(matching.length() - 1) + 1);
             }
             if (timeline) {
-                var rows = byProcess ? TextTimeline.Rows.PROCESSES : TextTimeline.Rows.of(clients);
+
                 new TimelineView(histories, run)
-                        .show(history, rows, matching, asked.fromNanos(), asked.toNanos());
+                        .show(history, clients, matching, asked.fromNanos(), asked.toNanos());
             } else {
                 list(history, clients, found(history, matching), asked);
             }

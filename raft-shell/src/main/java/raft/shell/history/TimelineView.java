@@ -1,6 +1,7 @@
 package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
+import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.NodeLogLines;
 import raft.harness.explain.report.PerfettoExport;
 import raft.harness.explain.report.TextTimeline;
@@ -34,7 +35,7 @@ final class TimelineView {
      */
     void show(
             HistoryIndex history,
-            TextTimeline.Rows rows,
+            ClientNames clients,
             BitSet matching,
             long fromNanos,
             long toNanos) {
@@ -54,7 +55,7 @@ final class TimelineView {
         }
         TextTimeline.draw(
                         history,
-                        rows,
+                        clients,
                         PerfettoExport.wholeOperations(history, matching),
                         fromNanos,
                         end,

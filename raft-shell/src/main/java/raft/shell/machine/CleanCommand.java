@@ -66,7 +66,9 @@ public final class CleanCommand implements Callable<Integer> {
             spec.commandLine().getErr().println("raft: " + e.getMessage());
             return ExitStatus.FAILURE;
         }
-        said.addAll(Cleaner.removeCache(ProjectFolder.cache(), images));
+        if (images) {
+            said.addAll(Cleaner.removeCache(ProjectFolder.cache()));
+        }
         print(said.stream().map(Cleaner.Report::words).toList());
         return said.stream().anyMatch(Cleaner.Report::failed) ? ExitStatus.FAILURE : 0;
     }

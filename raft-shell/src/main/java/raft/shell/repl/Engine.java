@@ -6,8 +6,8 @@ import picocli.CommandLine;
 
 import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
+import raft.shell.command.CommandExecution;
 import raft.shell.command.Crashes;
-import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
@@ -34,7 +34,7 @@ public final class Engine {
     private final Session session;
     private final PrintWriter out;
     private final PrintWriter err;
-    private final Dialect dialect = Dialect.load();
+
     private boolean leaving;
 
     /** The scripts that are running; each has sourced the next one. */
@@ -145,19 +145,11 @@ public final class Engine {
         };
     }
 
-    private Dialect.Translation translated(List<String> words) {
-        Dialect.Translation earlier = words.isEmpty() ? null : dialect.verb(words, session, tree);
-        return earlier != null
-                ? earlier
-                : new Dialect.Translation(
-                        tree.apply(words.isEmpty() ? "" : words.getFirst()), words, "");
-    }
-
     private int execute(List<String> words) {
         try {
-            Dialect.Translation command = Dialect.Translation.of(words, this::translated);
-            SourceVerb.connect(command.parser(), this);
-            return command.execute(out, err);
+            CommandLine parser = tree.apply(words.getFirst());
+            SourceVerb.connect(parser, this);
+            return CommandExecution.run(parser, words, out, err);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             // A failing command must not end the shell.
             complain(Crashes.sentence(e));

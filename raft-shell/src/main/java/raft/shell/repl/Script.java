@@ -39,7 +39,7 @@ public record Script(String name, @Nullable Path file, Iterable<String> lines) {
             List<String> lines = UserText.read(path).lines().toList();
             FileFormat.SCRIPT.requireKnownComment(lines.isEmpty() ? "" : lines.getFirst(), path);
             Path file = Files.isRegularFile(path) ? path.toRealPath() : null;
-            return new Script(path.toString(), file, lines);
+            return new Script(path.toString(), file, OlderScript.upgraded(path, lines));
         } catch (NoSuchFileException e) {
             throw new UsageException("the file " + path + " does not exist");
         } catch (IOException e) {

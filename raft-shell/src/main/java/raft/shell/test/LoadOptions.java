@@ -6,7 +6,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import raft.harness.plan.RequestedSettings;
-import raft.harness.plan.Seed;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.subject.MaxOutageOption;
@@ -14,8 +13,6 @@ import raft.shell.subject.WaiveOption;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /** The options of {@code test} for the clients and the faults. */
 final class LoadOptions {
@@ -103,16 +100,10 @@ final class LoadOptions {
                         maelstrom.interval(),
                         null,
                         plan,
-                        false,
                         null),
                 time,
                 maelstrom.availability,
                 waive.waived(),
                 maxOutage.limit());
-    }
-
-    /** Returns whether all options are given that the lab always prints to repeat a run. */
-    boolean looksPrinted(@Nullable Seed seed) {
-        return Stream.of(workload, time, rate, clients, timeout, seed).allMatch(Objects::nonNull);
     }
 }

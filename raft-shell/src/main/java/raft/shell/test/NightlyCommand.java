@@ -84,7 +84,7 @@ import java.util.stream.Stream;
             "  ./raft nightly --faults partition+kill --shard 1/3     first of three machines",
             "  ./raft nightly --budget 8h --on swarm                  on a Docker Swarm"
         })
-public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectFile.User {
+public final class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectFile.User {
     /** {@code --score} uses 1/16 of the budget. */
     private static final int SCORE_SHARE = 16;
 
@@ -356,7 +356,7 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
                 seed,
                 rounds,
                 kinds.stream().flatMap(kind -> canary(kind).stream()).toList(),
-                shareMillis + addedScoreTime().toMillis(),
+                shareMillis,
                 shards.shard,
                 (subject.identity().isEmpty()
                                 ? ""
@@ -378,11 +378,6 @@ public class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectF
                 commit.equals(Home.UNKNOWN) ? "" : commit,
                 ProgramDigest.of(new ProgramParts(null, paths, List.of(), ""), this::tell)
                         .checksum());
-    }
-
-    /** Returns the time for the score that is not taken from the budget. */
-    protected Duration addedScoreTime() {
-        return Duration.ZERO;
     }
 
     /** Returns the lab's Git commit. In a release, or without a commit, returns the version. */

@@ -101,9 +101,6 @@ public class SimReplayCommand implements Callable<Integer> {
             if (!difference.isEmpty()) {
                 return ExitStatus.VIOLATION;
             }
-            if (endsAfterCheck()) {
-                return ExitStatus.VALID;
-            }
         }
         OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
         if (events) {
@@ -122,11 +119,6 @@ public class SimReplayCommand implements Callable<Integer> {
             diagnosedRun = replay.explain(result);
             return verdict(out, found, result);
         }
-    }
-
-    /** Whether {@code --check} is all that the command does with a scenario. */
-    protected boolean endsAfterCheck() {
-        return false;
     }
 
     private static SimulatedCluster.Trace told(PrintWriter out) {

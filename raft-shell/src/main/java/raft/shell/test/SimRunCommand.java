@@ -317,7 +317,7 @@ public class SimRunCommand implements Callable<Integer>, OptionGroups, InSession
     }
 
     /** Returns the time for shrinking each failure; null for the usual one. */
-    protected @Nullable Duration shrinking() {
+    private @Nullable Duration shrinking() {
         return noShrink || plan != null ? Duration.ZERO : null;
     }
 

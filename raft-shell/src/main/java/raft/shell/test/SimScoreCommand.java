@@ -17,7 +17,6 @@ import raft.shell.command.OutputForm;
 import raft.shell.command.SecondsOption;
 
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,7 +36,7 @@ import java.util.concurrent.Callable;
                 + " the size of the shrunk run."
         },
         footer = {"Examples:", "  ./raft sim score", "  ./raft sim score --bug C1,L1,mine.json"})
-public class SimScoreCommand implements Callable<Integer> {
+final class SimScoreCommand implements Callable<Integer> {
     /**
      * Maximum processor time for one bug. It is generous, so that a slow machine gets the same
      * score.
@@ -109,7 +108,7 @@ public class SimScoreCommand implements Callable<Integer> {
                         Home.nodeSources(),
                         count,
                         secondsEach(),
-                        shrinkSeconds(),
+                        noShrink ? 0 : SHRINK_SECONDS,
                         budget,
                         jobs,
                         line ->
@@ -117,7 +116,8 @@ public class SimScoreCommand implements Callable<Integer> {
                                         spec.commandLine().getErr(),
                                         line.bug() + ": " + found(line)));
         if (output == OutputForm.JSON) {
-            lines.forEach(line -> SimOutput.print(out, json(line).toString()));
+            lines.forEach(
+                    line -> SimOutput.print(out, JsonMapper.shared().writeValueAsString(line)));
             return lines.stream().allMatch(PlantedBugScore.Line::right)
                     ? ExitStatus.VALID
                     : ExitStatus.VIOLATION;
@@ -162,16 +162,8 @@ public class SimScoreCommand implements Callable<Integer> {
     }
 
     /** Returns the time limit per bug, so that a few hard bugs cannot use up the budget. */
-    protected int secondsEach() {
+    private int secondsEach() {
         return budget == 0 ? SECONDS_EACH : Math.clamp(budget / 20, 2, SECONDS_EACH_IN_BUDGET);
-    }
-
-    protected int shrinkSeconds() {
-        return noShrink ? 0 : SHRINK_SECONDS;
-    }
-
-    protected ObjectNode json(PlantedBugScore.Line line) {
-        return JsonMapper.shared().valueToTree(line);
     }
 
     private static String found(PlantedBugScore.Line line) {

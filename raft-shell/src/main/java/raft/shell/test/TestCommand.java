@@ -220,11 +220,7 @@ public final class TestCommand
             List<String> members = members(subject);
             RequestedSettings requestedSettings = load.asked(programs.maelstrom, members.size());
             if (program != null) {
-                requestedSettings =
-                        program.interpret(
-                                load.looksPrinted(seed)
-                                        ? requestedSettings.inEarlierRelease()
-                                        : requestedSettings);
+                requestedSettings = program.interpret(requestedSettings);
             }
             if (file == null || (program == null && !subject.mode().runsInMemory())) {
                 return validate(
@@ -450,12 +446,6 @@ public final class TestCommand
             // The subject's words name the other modes.
             String mode = subject.mode() == ExecutionMode.REAL ? ", in real time" : "";
             tell(cluster + mode + ", " + TestOutput.summary(settings));
-        } else if (settings.hasEarlierFaults()) {
-            tell(
-                    "this looks like a command that an earlier release printed, so it gets that"
-                            + " release's faults: "
-                            + settings.faults().names()
-                            + "; choose others with --faults");
         }
         return new OneTest(request, settings);
     }
@@ -559,10 +549,7 @@ public final class TestCommand
             isDoubtful = found.isDoubtful();
         } else if (named != null) {
             isDoubtful = named.isOfOtherSimulation();
-            note =
-                    isDoubtful
-                            ? SeedOrigin.otherSimulation(named)
-                            : load.looksPrinted(named) ? named.caveat() : "";
+            note = isDoubtful ? SeedOrigin.otherSimulation(named) : "";
         }
         if (!note.isEmpty()) {
             tell(note);

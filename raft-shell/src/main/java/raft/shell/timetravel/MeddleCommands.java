@@ -143,7 +143,7 @@ public final class MeddleCommands {
         abstract @Nullable Act act(Occurrence event);
 
         /** Describes the change in a few words. */
-        protected abstract String done(Occurrence event);
+        abstract String done(Occurrence event);
 
         @Override
         protected final int go() throws InterruptedException {
@@ -172,11 +172,6 @@ public final class MeddleCommands {
             return tellBroken() ? 1 : 0;
         }
 
-        /** Returns the sort of event that 'next' selects. */
-        protected Sort next() {
-            return Sort.MESSAGE;
-        }
-
         private UsageException notPending() {
             return new UsageException(
                     "no pending event matches '" + which + "'; 'pending' lists the events");
@@ -195,7 +190,7 @@ public final class MeddleCommands {
                 long number = Long.parseLong(label.group(1));
                 return event -> event.sequence() == number;
             }
-            return event -> which.equals(NEXT) && event.sort() == next();
+            return event -> which.equals(NEXT) && event.sort() == Sort.MESSAGE;
         }
     }
 
@@ -203,14 +198,14 @@ public final class MeddleCommands {
             name = "deliver",
             description = "Make a pending event happen now: a message arrives, a timer fires.",
             footer = {"", "Examples:", "  deliver m57", "  deliver t9"})
-    public static class Deliver extends Meddle {
+    public static final class Deliver extends Meddle {
         @Override
         Act act(Occurrence event) {
             return new Act.Hasten(event.sequence());
         }
 
         @Override
-        protected String done(Occurrence event) {
+        String done(Occurrence event) {
             return event.sort() == Sort.MESSAGE ? "delivered" : "happened";
         }
     }
@@ -229,7 +224,7 @@ public final class MeddleCommands {
                 "  drop n1->n3    the next message from n1 to n3",
                 "  drop d12       an fsync"
             })
-    public static class Drop extends Meddle {
+    public static final class Drop extends Meddle {
         /**
          * A failed fsync counts as a fault. Its id is this number plus the sequence number of the
          * event.
@@ -251,7 +246,7 @@ public final class MeddleCommands {
         }
 
         @Override
-        protected String done(Occurrence event) {
+        String done(Occurrence event) {
             return event.sort() == Sort.DISK ? "failed" : "dropped";
         }
     }
@@ -267,7 +262,7 @@ public final class MeddleCommands {
         }
 
         @Override
-        protected String done(Occurrence event) {
+        String done(Occurrence event) {
             return "arrives twice";
         }
     }
@@ -290,7 +285,7 @@ public final class MeddleCommands {
         }
 
         @Override
-        protected String done(Occurrence event) {
+        String done(Occurrence event) {
             return "delayed by " + later.toMillis() + " ms";
         }
     }

@@ -120,7 +120,7 @@ public final class TravelCommands {
                 "  goto 1.5s",
                 "  goto end             return from a look at the past"
             })
-    public static class Goto extends TravelCommand {
+    public static final class Goto extends TravelCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "violation|start|end|EVENT|TIME",
@@ -181,7 +181,7 @@ public final class TravelCommands {
                 say(wrap(failure.claim()));
             }
             sayInText("'why' explains it; 'back' goes to the event before");
-            return statusAtViolation();
+            return 0;
         }
 
         private long nanos() {
@@ -222,10 +222,6 @@ public final class TravelCommands {
         }
 
         /** Reaching the violation is a success, so a script can go on and explain it. */
-        protected int statusAtViolation() {
-            return 0;
-        }
-
         private int violation() throws InterruptedException {
             LiveCluster up = cluster();
             if (up.travel(Travel::goToBrokenRule)) {
@@ -236,7 +232,7 @@ public final class TravelCommands {
                     tell("", moment);
                 }
                 sayInText("'why' explains it; 'back' goes to the event before");
-                return statusAtViolation();
+                return 0;
             }
             Verdict verdict = check();
             if (verdict instanceof Verdict.Violation violation) {
@@ -247,7 +243,7 @@ public final class TravelCommands {
                                 .max()
                                 .orElse(0));
                 here();
-                return statusAtViolation();
+                return 0;
             }
             here();
             sayInText(

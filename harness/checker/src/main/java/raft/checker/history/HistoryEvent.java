@@ -84,12 +84,6 @@ public record HistoryEvent(
         this(index, timeNanos, process, type, f, key, value, node, error, term, logIndex, null);
     }
 
-    /** Returns this event for another process. */
-    public HistoryEvent withProcess(long other) {
-        return new HistoryEvent(
-                index, timeNanos, other, type, f, key, value, node, error, term, logIndex, client);
-    }
-
     /** Names the client as the history's file does, for example "process 3" or "client c1". */
     public String who() {
         return client == null ? "process " + process : "client " + Value.shortened(client);

@@ -29,25 +29,6 @@ public record Anomaly(
         cycle = List.copyOf(cycle);
     }
 
-    /** Takes the order of sessions from the cycle. */
-    public Anomaly(
-            Kind kind,
-            boolean realTime,
-            String sentence,
-            List<Party> transactions,
-            List<Link> cycle,
-            @Nullable HistoryEvent wrongAnswer) {
-        this(
-                kind,
-                realTime
-                        ? Isolation.Order.REAL_TIME
-                        : orderOf(cycle.stream().map(Link::dependency).toList()),
-                sentence,
-                transactions,
-                cycle,
-                wrongAnswer);
-    }
-
     /**
      * The kinds of anomaly, with the names of Adya and Elle, and the weakest level that forbids
      * each.

@@ -16,8 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.LongFunction;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -48,20 +46,6 @@ public final class TextTimeline {
     }
 
     /**
-     * How operations share rows.
-     *
-     * @param first maps a process to the first process of its row
-     * @param label names the row of a process
-     */
-    public record Rows(LongUnaryOperator first, LongFunction<String> label) {
-        public static final Rows PROCESSES = new Rows(p -> p, p -> "process " + p);
-
-        public static Rows of(ClientNames clients) {
-            return new Rows(clients::clientOf, p -> "client " + clients.nameOf(p));
-        }
-    }
-
-    /**
      * Returns the lines of the drawing.
      *
      * @param events numbers of the events to show, in order; must include the completion of each
@@ -70,7 +54,7 @@ public final class TextTimeline {
      */
     public static List<String> draw(
             HistoryIndex history,
-            Rows rows,
+            ClientNames clients,
             int[] events,
             long fromNanos,
             long toNanos,
@@ -83,7 +67,7 @@ public final class TextTimeline {
         for (int number : events) {
             if (history.isOperation(number)) {
                 operations++;
-                long first = rows.first().applyAsLong(history.process(number));
+                long first = clients.clientOf(history.process(number));
                 lanes.computeIfAbsent(first, _ -> new ArrayList<>()).add(number);
             }
         }
@@ -93,7 +77,8 @@ public final class TextTimeline {
             lanes.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
                     .forEach(lane ->
-                            timeline.lane(rows.label().apply(lane.getKey()), lane.getValue()));
+                            timeline.lane(
+                                    "client " + clients.nameOf(lane.getKey()), lane.getValue()));
             timeline.lines.add("");
             timeline.lines.add(LEGEND);
         } else {

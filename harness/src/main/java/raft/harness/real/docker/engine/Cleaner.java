@@ -38,11 +38,6 @@ import java.util.stream.Stream;
  * when they are created, so this also works after the process that created them was killed.
  */
 public final class Cleaner {
-    /**
-     * Temporary files and folders of image builds in releases up to 0.4.0. The pattern excludes
-     * logs such as "bootstrap.log".
-     */
-    private static final Pattern HALF_MADE = Pattern.compile("(context|bootstrap|link)\\.(?!log$)");
 
     /** Never deleted: the lock files, and the downloaded Java and Maven, which may be in use. */
     private static final Set<String> KEPT = Set.of("lock", "leases", "jdk", "maven");
@@ -210,12 +205,11 @@ public final class Cleaner {
     }
 
     /**
-     * Removes temporary files that a killed process left in the cache. If {@code whole} is true, it
-     * also removes the nodes' Java runtimes and the build logs.
+     * Removes the nodes' Java runtimes and the build logs from the cache.
      *
      * @throws IOException if something cannot be deleted
      */
-    public static List<Report> removeCache(Path cache, boolean whole) throws IOException {
+    public static List<Report> removeCache(Path cache) throws IOException {
         List<Report> said = new ArrayList<>();
         if (!Files.isDirectory(cache)) {
             return List.copyOf(said);
@@ -244,10 +238,8 @@ public final class Cleaner {
                                 .toList();
             }
             for (Path path : inside) {
-                if (whole || HALF_MADE.matcher(path.getFileName().toString()).lookingAt()) {
-                    deleteHalfMade(path);
-                    said.add(new Report("removed " + path, false));
-                }
+                deleteWithRetries(path);
+                said.add(new Report("removed " + path, false));
             }
         }
         return List.copyOf(said);
@@ -257,7 +249,7 @@ public final class Cleaner {
      * Deletes a temporary file or folder, with retries. If a build was killed, its child processes
      * may still be writing there.
      */
-    private static void deleteHalfMade(Path path) throws IOException {
+    private static void deleteWithRetries(Path path) throws IOException {
         for (int triesLeft = DELETE_TRIES; ; triesLeft--) {
             try {
                 FileTools.deleteTree(path);

@@ -19,10 +19,7 @@ final class CleanerTest {
             Files.createDirectories(cache.resolve(folder));
         }
 
-        assertThat(Cleaner.removeCache(cache, false))
-                .extracting(Cleaner.Report::words)
-                .containsExactly("removed " + cache.resolve("context.1"));
-        Cleaner.removeCache(cache, true);
+        Cleaner.removeCache(cache);
 
         assertThat(cache.toFile().list()).containsExactlyInAnyOrder("jdk", "maven", "lock");
     }
@@ -31,7 +28,7 @@ final class CleanerTest {
     void temporaryFilesOfARunningLabStayInTheCache(@TempDir Path cache) throws IOException {
         Path context = TemporaryFiles.folder(cache, "context.");
 
-        Cleaner.removeCache(cache, true);
+        Cleaner.removeCache(cache);
 
         assertThat(context).exists();
     }

@@ -1,4 +1,4 @@
-package raft.shell.earlier;
+package raft.shell;
 
 import java.io.File;
 import java.io.IOException;
