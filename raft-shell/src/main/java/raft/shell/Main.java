@@ -37,6 +37,7 @@ import raft.shell.test.FindingsCommand;
 import raft.shell.test.NightlyCommand;
 import raft.shell.test.ReplayCommand;
 import raft.shell.test.SearchCommand;
+import raft.shell.test.ShrinkCommand;
 import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;
 import raft.shell.view.TerminalSize;
@@ -81,6 +82,7 @@ public final class Main implements Runnable {
                     CheckCommand.class,
                     WhyCommand.class,
                     ReplayCommand.class,
+                    ShrinkCommand.class,
                     FindingsCommand.class,
                     HistoryCommand.class,
                     ServeCommand.class,

@@ -22,6 +22,7 @@ final class Suggestions {
     private static final Map<String, String> ELSEWHERE =
             Map.ofEntries(
                     Map.entry("explain", "why"),
+                    Map.entry("sim run", "search"),
                     Map.entry("--from", "--since --seed"),
                     Map.entry("--limit", "--count"),
                     Map.entry("--out", "--file"),

@@ -24,7 +24,6 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.DetectedFailure;
 import raft.harness.explain.why.Diagnosis;
 import raft.harness.judge.Outcome;
-import raft.harness.plan.NodeImplementation;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.nightly.SavedNight;
@@ -36,15 +35,20 @@ import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
 import raft.shell.history.MeaningOptions;
+import raft.shell.history.NamedRun;
 import raft.shell.history.StandardInput;
 import raft.shell.live.UsageException;
+import raft.shell.subject.SimulatedNodeOptions;
+import raft.shell.test.SessionReplay;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
@@ -67,8 +71,8 @@ public final class WhyCommand implements Callable<Integer> {
             paramLabel = "RUN",
             arity = "0..1",
             description =
-                    "a recorded run, search or nightly run, a history file or folder, or a file"
-                            + " from 'sim shrink' or 'save' (default: the newest violation)")
+                    "a recorded run, search or nightly run, a history file or folder, a test case"
+                            + " or a saved session (default: the newest violation)")
     private @Nullable String run;
 
     @Option(
@@ -94,23 +98,7 @@ public final class WhyCommand implements Callable<Integer> {
                             + " PREFIX.md")
     private @Nullable String save;
 
-    @Option(
-            names = "--bin",
-            paramLabel = "PROGRAM",
-            description =
-                    "if RUN is a file from 'sim shrink' or 'save': the program to run (default: the"
-                            + " one that the file names)")
-    private @Nullable String bin;
-
-    @Option(
-            names = "--bug",
-            paramLabel = "ID",
-            completionCandidates = Candidates.Bugs.class,
-            description =
-                    "if RUN is a file from 'sim shrink' or 'save': the mutant to run (default: the"
-                            + " one that the file names)")
-    private @Nullable String bug;
-
+    @Mixin private SimulatedNodeOptions nodes = new SimulatedNodeOptions();
     @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
 
     @Mixin private Consent consent = new Consent();
@@ -119,64 +107,86 @@ public final class WhyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        WhyReplays replays = new WhyReplays(histories, consent);
-        if (run != null && WhyReplays.isRepeatable(Path.of(run))) {
-            if (checksAgain() || save != null) {
-                throw new UsageException(
-                        run + " has no history to check again or to save; give only the file");
-            }
-            return replays.ofFile(Path.of(run), new NodeImplementation(bin, bug));
-        }
-        if (bin != null || bug != null) {
+        NamedRun named = run == null || run.equals("-") ? null : NamedRun.of(run, histories);
+        boolean isRepeated =
+                named instanceof NamedRun.TestCase || named instanceof NamedRun.SavedSession;
+        if (isRepeated && needsHistory()) {
             throw new UsageException(
-                    "--bin and --bug need an existing file from 'sim shrink' or 'save'; a recorded"
-                            + " run names its own nodes");
+                    run + " has no history to check again or to save; give only the file");
         }
-        if ("-".equals(run)) {
-            try (var input = StandardInput.copy()) {
-                return explain(input.file().toString());
-            }
+        if (!isRepeated && nodes.given() != null) {
+            throw new UsageException(
+                    "--bin and --bug need a test case or a saved session; a recorded run names its"
+                            + " own nodes");
         }
-        SavedNight night = run == null ? null : SavedNight.find(histories.root(), run);
-        if (night != null) {
-            return explainNight(night);
-        }
-        String name = run;
-        Path search =
-                run == null
-                        ? null
-                        : CampaignFolder.isOne(Path.of(run))
-                                ? Path.of(run)
-                                : histories.runs().findSearch(run);
-        if (search != null) {
-            List<SavedFinding> findings = CampaignFolder.at(search).findings().read();
-            CampaignFolder.Found failure = CampaignFolder.lastFailure(search);
-            if (failure != null
-                    && findings.stream().noneMatch(SavedFinding::hasRun)
-                    && !checksAgain()
-                    && save == null) {
-                return replays.ofSearch(failure);
-            }
-            if (findings.isEmpty()) {
-                return output().nothing(
-                                CampaignFolder.at(search).verdict(),
-                                "the search has no finding with a run, so there is nothing to"
-                                        + " explain");
-            }
-            name = firstFinding(findings).toString();
-        }
+        return switch (named) {
+            case null -> run == null ? explainNewest() : explainStandardInput();
+            case NamedRun.TestCase(Path file) -> testCases().ofFile(file, nodes.given());
+            case NamedRun.SavedSession(Path file) -> explainSession(file);
+            case NamedRun.Nightly(SavedNight night) -> explainNight(night);
+            case NamedRun.Search(CampaignFolder search) -> explainSearch(search);
+            case NamedRun.Several(List<Path> files) -> explainFirst(files);
+            case NamedRun.Recorded _ -> explain(Objects.requireNonNull(run));
+            case NamedRun.Kept _ ->
+                    throw new UsageException(
+                            "a kept finding has no history; replay it, and then explain 'latest'");
+        };
+    }
 
-        if (name == null) {
-            return explainNewest(replays);
+    private TestCaseExplainer testCases() {
+        return new TestCaseExplainer(histories, consent);
+    }
+
+    private boolean needsHistory() {
+        return checksAgain() || save != null;
+    }
+
+    private int explainStandardInput() throws IOException {
+        try (var input = StandardInput.copy()) {
+            return explain(input.file().toString());
         }
-        List<Path> inFolder = histories.inFolder(name);
-        return inFolder.size() > 1 ? explainFirst(inFolder) : explain(name);
+    }
+
+    private int explainSession(Path file) throws IOException, InterruptedException {
+        PrintWriter words = histories.json() ? histories.err() : histories.out();
+        Outcome outcome =
+                new SessionReplay(/* events= */ false, /* check= */ false)
+                        .play(file, nodes.given(), consent, words)
+                        .outcome();
+        if (histories.json()) {
+            histories
+                    .out()
+                    .println(
+                            histories.toJson(
+                                    Map.of(
+                                            "verdict",
+                                            outcome.label(),
+                                            "repeat",
+                                            RepeatCommand.of(file))));
+        }
+        return outcome.exitStatus();
+    }
+
+    private int explainSearch(CampaignFolder search) throws IOException, InterruptedException {
+        List<SavedFinding> findings = search.findings().read();
+        CampaignFolder.Found failure = CampaignFolder.lastFailure(search.path());
+        if (failure != null
+                && findings.stream().noneMatch(SavedFinding::hasRun)
+                && !needsHistory()) {
+            return testCases().ofSearch(failure);
+        }
+        if (findings.isEmpty()) {
+            return output().nothing(
+                            search.verdict(),
+                            "the search has no finding with a run, so there is nothing to explain");
+        }
+        return explain(firstFinding(findings).toString());
     }
 
     /**
      * Explains the newest violation. If the newest run belongs to a night, only that night counts.
      */
-    private int explainNewest(WhyReplays replays) throws IOException, InterruptedException {
+    private int explainNewest() throws IOException, InterruptedException {
         List<RunSummary> runs =
                 histories.runs().newest(RUNS_SEARCHED).runs().stream()
                         .filter(one -> !one.isSearch())
@@ -195,11 +205,8 @@ public final class WhyCommand implements Callable<Integer> {
                                 .orElse(null);
         CampaignFolder.Found searched = CampaignFolder.newestFailure(histories.root());
         // --model, --initial and --save need a history, but a search may have recorded none.
-        if (searched != null
-                && !checksAgain()
-                && save == null
-                && (newest == null || isNewer(searched, newest))) {
-            return replays.ofSearch(searched);
+        if (searched != null && !needsHistory() && (newest == null || isNewer(searched, newest))) {
+            return testCases().ofSearch(searched);
         }
         if (night != null) {
             return explainNight(night);

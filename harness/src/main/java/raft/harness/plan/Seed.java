@@ -32,23 +32,15 @@ public record Seed(long number, @Nullable String simulation) {
         }
     }
 
-    /** Returns whether this seed can mean a run of that simulation. */
-    public boolean fits(String other) {
-        return simulation == null || simulation.equals(other);
-    }
-
     /** Returns whether the seed names another simulation than this one. */
     public boolean isOfOtherSimulation() {
-        return !fits(Simulation.name());
+        return simulation != null && !simulation.equals(Simulation.name());
     }
 
-    /** Returns the warning for a run that passed, if nothing shows which run the seed meant. */
-    public String caveat() {
-        return simulation != null
-                ? ""
-                : "If another version of the lab printed this seed, this was another run, and it"
-                        + " does not show that a failure is fixed. To check a fix, replay the"
-                        + " failure's scenario.json.";
+    /** Tells the user that a seed {@link #isOfOtherSimulation}. */
+    public String otherRun() {
+        return "The seed %s is from another version of the simulator, so it gives another run here. Replay the original's test case instead. For this version's run, write %s."
+                .formatted(this, here(number));
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.earlier.OlderFindings;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SearchSummary;
 import raft.harness.judge.CoverageTotals;
@@ -13,7 +14,6 @@ import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.plan.NodeImplementation;
-import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
@@ -22,13 +22,11 @@ import raft.harness.search.shards.Shard;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.FileTools;
-import raft.harness.support.files.NewerFormatException;
+import raft.harness.support.files.ShellWords;
 import raft.harness.support.files.UserJson;
 import raft.harness.support.os.SudoFiles;
-import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
@@ -72,6 +70,9 @@ public final class CampaignFolder {
     private static final JsonMapper PRETTY =
             JSON.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
 
+    /** The file with the parameters and the results. */
+    public static final String RECORD = "campaign.json";
+
     static final String FAILURES = "failures.jsonl";
 
     private final Path path;
@@ -111,8 +112,17 @@ public final class CampaignFolder {
             return new NodeImplementation(program, plant);
         }
 
-        private boolean fit(Scenario scenario, NodeImplementation nodes) {
-            return scenario.runNanos() == workSeconds * 1_000_000_000L && nodes.isSame(nodes());
+        /**
+         * Returns the arguments with which 'replay' and 'load' give the run of a seed.
+         *
+         * @param nodeCount 0 if the seed chooses
+         */
+        public String seedArguments(long seed, int nodeCount) {
+            List<String> words = new ArrayList<>(List.of(Seed.here(seed).toString()));
+            ShellWords.add(words, "--time-limit", workSeconds + "s");
+            ShellWords.add(words, "--workload", workload);
+            ShellWords.add(words, "--nodes", nodeCount == 0 ? null : nodeCount);
+            return ShellWords.line(words) + nodes().words();
         }
 
         private Parameters withShard(Shard other) {
@@ -181,34 +191,19 @@ public final class CampaignFolder {
      * @param folder the folder of that search
      */
     public record Found(Path folder, Failure failure) {
-        /**
-         * Returns the saved scenario if the seed may give another run today. Returns null if the
-         * seed is enough, or if no scenario was saved.
-         */
-        public @Nullable Path scenarioInsteadOfSeed() {
-            CampaignFolder search = new CampaignFolder(folder);
-            return failure.showed().isRepeatable() && !failure.needsFile
-                    ? null
-                    : search.scenarios(failure.seed).filter(Files::exists).findFirst().orElse(null);
+        /** Returns the saved test case, or null if the search has saved only the seed. */
+        public @Nullable Path testCase() {
+            return new CampaignFolder(folder)
+                    .scenarios(failure.seed)
+                    .filter(Files::exists)
+                    .findFirst()
+                    .orElse(null);
         }
 
-        /** Returns what the search tested, or null if it did not finish. */
         public @Nullable NodeImplementation nodes() throws IOException {
-            return Files.exists(folder.resolve("campaign.json"))
-                    ? new CampaignFolder(folder).parameters().nodes()
-                    : null;
+            return new CampaignFolder(folder).nodes();
         }
     }
-
-    /**
-     * The options that a command gives together with a seed.
-     *
-     * @param workload null if the seed chooses
-     * @param nodeCount 0 if the seed chooses
-     * @param words see {@link Failure#scenario}
-     */
-    public record Query(
-            NodeImplementation nodes, @Nullable String workload, int nodeCount, String words) {}
 
     /** Returns the folder of an existing search. */
     public static CampaignFolder at(Path folder) {
@@ -216,13 +211,12 @@ public final class CampaignFolder {
     }
 
     public static boolean isOne(Path folder) {
-        return Files.exists(folder.resolve("campaign.json"))
-                || Files.exists(folder.resolve(FAILURES));
+        return Files.exists(folder.resolve(RECORD)) || Files.exists(folder.resolve(FAILURES));
     }
 
     /** Returns the verdict of a search that has ended. */
     public Outcome verdict() throws IOException {
-        return SearchSummary.verdict(document("campaign.json", FileFormat.SEARCH));
+        return SearchSummary.verdict(document(RECORD, FileFormat.SEARCH));
     }
 
     private CampaignFolder(Path path) {
@@ -255,8 +249,7 @@ public final class CampaignFolder {
      */
     public static SearchResult merge(Path root, ShardFolders parts) throws IOException {
         Map<Shard, CampaignFolder> largest = new TreeMap<>();
-        List<CampaignFolder> all =
-                parts.with("campaign.json").stream().map(CampaignFolder::new).toList();
+        List<CampaignFolder> all = parts.with(RECORD).stream().map(CampaignFolder::new).toList();
         CampaignFolder first = all.getFirst();
         int shardCount = first.parameters().shard().of();
         for (CampaignFolder folder : all) {
@@ -278,8 +271,7 @@ public final class CampaignFolder {
         Set<AcceptedFinding> accepted = new LinkedHashSet<>();
         for (CampaignFolder folder : largest.values()) {
             each.add(folder.totals());
-            for (JsonNode one :
-                    folder.document("campaign.json", FileFormat.SEARCH).path("accepted")) {
+            for (JsonNode one : folder.document(RECORD, FileFormat.SEARCH).path("accepted")) {
                 accepted.add(JSON.treeToValue(one, AcceptedFinding.class));
             }
             for (Failure failure : folder.failures()) {
@@ -316,8 +308,7 @@ public final class CampaignFolder {
                         new PlayedEpisodeTally(),
                         List.copyOf(accepted),
                         List.of());
-        String cluster =
-                first.document("campaign.json", FileFormat.SEARCH).path("cluster").asString("");
+        String cluster = first.document(RECORD, FileFormat.SEARCH).path("cluster").asString("");
         merged.ended(result, Map.of("cluster", cluster));
         return result;
     }
@@ -362,8 +353,8 @@ public final class CampaignFolder {
     }
 
     /**
-     * Returns the last failure of a search, preferring those that this simulation can repeat.
-     * Returns null if the folder has no failure of a search.
+     * Returns the last failure of a search, preferring those with a test case. Returns null if the
+     * folder has no failure of a search.
      */
     public static @Nullable Found lastFailure(Path folder) throws IOException {
         List<Found> all =
@@ -374,52 +365,9 @@ public final class CampaignFolder {
                                 .map(one -> new Found(folder, one))
                                 .toList();
         return all.stream()
-                .filter(one -> one.scenarioInsteadOfSeed() != null)
+                .filter(one -> one.testCase() != null)
                 .findFirst()
                 .orElse(all.isEmpty() ? null : all.getFirst());
-    }
-
-    /**
-     * Returns the failure of a seed in the newest search with the same options, or null.
-     *
-     * @param root the folder of all runs
-     * @param planned the scenario that this simulation plans for the seed
-     */
-    static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
-            throws IOException {
-        for (CampaignFolder search : newestFirst(root)) {
-            try {
-                Parameters parameters = search.parameters();
-                if (!parameters.fit(planned, query.nodes)) {
-                    continue;
-                }
-                for (Failure failure : search.failures()) {
-                    Found found = new Found(search.path, failure);
-                    if (failure.seed == seed.number()
-                            && !failure.needsFile
-                            && seed.fits(failure.simulation)
-                            && isAskedFor(found, parameters, query)) {
-                        return found;
-                    }
-                }
-            } catch (IOException | JacksonException | NewerFormatException e) {
-                // An unfinished or unreadable search must not prevent the replay of a seed.
-            }
-        }
-        return null;
-    }
-
-    private static boolean isAskedFor(Found found, Parameters search, Query query)
-            throws IOException {
-        if (found.failure.showed().isRepeatable()) {
-            return found.failure.scenario.equals(query.words);
-        }
-        // A search does not record --nodes, and shrinking may have removed nodes.
-        Path file = found.scenarioInsteadOfSeed();
-        return Objects.equals(search.workload, query.workload)
-                && (file == null
-                        || query.nodeCount == 0
-                        || ScenarioFile.read(file).options().nodeCount() <= query.nodeCount);
     }
 
     public static List<CampaignFolder> newestFirst(Path root) throws IOException {
@@ -503,6 +451,7 @@ public final class CampaignFolder {
 
     private static Failure failure(JsonNode line) {
         if (line instanceof ObjectNode older) {
+            OlderFindings.correctRule(older);
             List.of("scenario", "explain", "simulation")
                     .forEach(field -> older.putIfAbsent(field, StringNode.valueOf("")));
             List.of("needsFile", "staleRead")
@@ -533,7 +482,7 @@ public final class CampaignFolder {
             document.put(CoverageTotals.FIELD, totals.messages());
         }
         FileTools.writeText(
-                path.resolve("campaign.json"),
+                path.resolve(RECORD),
                 PRETTY.writeValueAsString(FileFormat.SEARCH.stamped(document)) + "\n");
         Coverage coverage = totals.coverage();
         if (coverage != null) {
@@ -541,8 +490,13 @@ public final class CampaignFolder {
         }
     }
 
+    /** Returns what the search tested, or null if it did not finish. */
+    public @Nullable NodeImplementation nodes() throws IOException {
+        return Files.exists(path.resolve(RECORD)) ? parameters().nodes() : null;
+    }
+
     public Parameters parameters() throws IOException {
-        JsonNode document = document("campaign.json", FileFormat.SEARCH);
+        JsonNode document = document(RECORD, FileFormat.SEARCH);
         // Version 0.1.0 had no shards, and another way to say that each seed picks its workload.
         if (!document.has("shard") && document instanceof ObjectNode older) {
             older.set("shard", JSON.valueToTree(Shard.ALL));
@@ -554,7 +508,7 @@ public final class CampaignFolder {
     }
 
     SearchTotals totals() throws IOException {
-        JsonNode document = document("campaign.json", FileFormat.SEARCH);
+        JsonNode document = document(RECORD, FileFormat.SEARCH);
         JsonNode coverage =
                 Files.exists(path.resolve("coverage.json"))
                         ? document("coverage.json", FileFormat.COVERAGE)

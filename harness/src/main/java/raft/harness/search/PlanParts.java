@@ -33,7 +33,8 @@ public final class PlanParts {
 
     /** Returns how often one cluster should play a plan, because a run may pass by chance. */
     public static int rounds(FaultPlan plan) {
-        return plan.faults().isEmpty()
+        // The faults of other plans have fixed times.
+        return plan.faults().isEmpty() || !(plan.isPaced() || plan.isStorm())
                 ? 1
                 : Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
     }

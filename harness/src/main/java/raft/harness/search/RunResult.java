@@ -23,6 +23,7 @@ import java.util.Set;
  * @param scenario all that it has played
  * @param topSpeed the highest speed of its clocks; 1 in virtual time
  * @param trueFromFault the first fault from which they had their true speed until the end
+ * @param isOfTest whether it has played a fixed plan, and no episodes on a warm cluster
  */
 public record RunResult(
         Scenario scenario,
@@ -32,7 +33,8 @@ public record RunResult(
         int topSpeed,
         long trueFromFault,
         boolean wasAborted,
-        Cost cost) {
+        Cost cost,
+        boolean isOfTest) {
 
     /**
      * The true time for which clusters have existed, and two parts of it.
@@ -56,7 +58,16 @@ public record RunResult(
      */
     public static RunResult ofTest(
             Scenario scenario, Set<Promise> waived, Results results, ExecutionMode mode) {
-        return new RunResult(scenario, waived, results, mode, 1, 0, false, Cost.NONE);
+        return new RunResult(
+                scenario,
+                waived,
+                results,
+                mode,
+                1,
+                0,
+                /* wasAborted= */ false,
+                Cost.NONE,
+                /* isOfTest= */ true);
     }
 
     public Path folder() {

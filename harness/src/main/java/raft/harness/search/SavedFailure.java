@@ -104,32 +104,6 @@ public final class SavedFailure {
         return saved;
     }
 
-    /**
-     * Looks a seed up in the saved searches. If it failed in another simulation, it stands for the
-     * scenario that its search has saved.
-     *
-     * @param root the folder of all runs
-     * @param planned the scenario that this simulation plans for the seed
-     */
-    public static SavedFailure findSeed(
-            Path root, Seed seed, Scenario planned, CampaignFolder.Query query) throws IOException {
-        CampaignFolder.Found found = CampaignFolder.find(root, seed, planned, query);
-        if (found == null) {
-            // The lab prints a seed for 'sim replay' only if its run failed.
-            Showed showed =
-                    seed.isOfOtherSimulation()
-                            ? Showed.violation(String.valueOf(seed.simulation()), null)
-                            : Showed.NOTHING;
-            return ofSeed(seed, planned, showed);
-        }
-        SavedFailure saved = ofSeed(seed, planned, found.failure().showed());
-        Path file = found.scenarioInsteadOfSeed();
-        if (file != null) {
-            saved.readScenario(file);
-        }
-        return saved;
-    }
-
     private void readPlan(Path file) throws IOException {
         planFile = file;
         plan = PlanFile.content(file);
@@ -168,26 +142,6 @@ public final class SavedFailure {
     }
 
     /**
-     * Reads the plan of {@code search --plan}.
-     *
-     * @throws IOException if this search cannot play it
-     */
-    public static SavedFailure ofPlanOption(Path file, Subject subject, SearchOptions options)
-            throws IOException {
-        if (subject.mode().runsInMemory()) {
-            throw refusal(file);
-        }
-        SavedFailure saved = ofFindingPlan(file, options);
-        if (!fits(saved.scenario(), subject, options)) {
-            throw new IOException(
-                    file
-                            + " has nodes or faults that this search rules out; check --nodes,"
-                            + " --faults and --waive, or use 'raft test --plan'");
-        }
-        return saved;
-    }
-
-    /**
      * Reads the plan or the scenario of a kept finding. Only its faults and requests are used.
      *
      * @return null if this search cannot play it
@@ -195,15 +149,28 @@ public final class SavedFailure {
     public static @Nullable SavedFailure ofKept(Path file, Subject subject, SearchOptions options)
             throws IOException {
         boolean isScenario = ScenarioFile.isOne(file);
+        SavedFailure whole = isScenario ? ofScenario(file) : ofPlan(file);
+        if (whole.isOfTest() && !subject.mode().runsInMemory()) {
+            return whole.fitsAsTest(subject, options) ? whole : null;
+        }
         if (isScenario != subject.mode().runsInMemory() || !(isScenario || isOfSearch(file))) {
             return null;
         }
         SavedFailure saved =
                 isScenario
-                        ? ofScenario(file)
+                        ? whole
                         : ofStorm(file, stormOfPlan(file, options.firstSeed(), options), options);
         saved.seed = Seed.here(saved.scenario().options().seed());
         return saved.finding() != null && fits(saved.scenario(), subject, options) ? saved : null;
+    }
+
+    private boolean fitsAsTest(Subject subject, SearchOptions options) throws IOException {
+        FaultPlan faults = plan == null ? scenario().plan() : plan.plan();
+        int size = plan == null ? scenario().options().nodeCount() : nodeCount();
+        return finding() != null
+                && (plan != null || subject.choice().bin() != null)
+                && (options.nodes() == 0 || options.nodes() == size)
+                && options.allowed(Set.of(FaultKind.values())).containsAll(faults.kinds());
     }
 
     /** A plan without faults is not paced, but virtual time has recorded its episodes. */
@@ -392,6 +359,16 @@ public final class SavedFailure {
                         .equals(run == null ? showed.verdict() : run.results().verdict());
     }
 
+    /** Returns whether its run is known to have had no violation. */
+    public boolean hasPassed() {
+        return !hasFailed() && (run != null || !showed.verdict().isEmpty());
+    }
+
+    /** Returns whether it is a test case that has not run yet, such as that of a seed. */
+    public boolean isUntried() {
+        return run == null && scenarioFile != null && showed.verdict().isEmpty();
+    }
+
     /** Returns whether its finding needs the promise of {@code --availability}. */
     public boolean brokeAvailability() {
         FindingSignature finding = finding();
@@ -493,6 +470,27 @@ public final class SavedFailure {
     public boolean isOfOlderScheduler() {
         return hasEpisodes()
                 && Objects.requireNonNull(plan).schema() < PlanFile.SCHEMA_WITH_RECORDING;
+    }
+
+    /**
+     * Returns whether it is the copy of a failure on real processes that only a test can repeat.
+     */
+    public boolean isOfTest() {
+        if (plan == null) {
+            return showed.simulation().equals(Showed.REAL_TIME);
+        }
+        SavedTestSettings test = settings();
+        return test != null && !hasEpisodes() && (test.scheduled() || !plan.plan().isPaced());
+    }
+
+    /**
+     * A search counts the failures of a plan only after shrinking it, and lists the operations of a
+     * test case.
+     */
+    boolean wasShrunkBySearch() {
+        return run != null
+                && run.parameters().fromSearch()
+                && (rate().runs() > 0 || (scenarioFile != null && scenario().script() != null));
     }
 
     public boolean wasScheduled() {

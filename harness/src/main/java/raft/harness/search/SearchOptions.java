@@ -34,7 +34,6 @@ import java.util.function.Predicate;
  * @param names the names of the nodes, if the subject fixes them
  * @param time how long the clients of a storm send requests, in the nodes' time
  * @param faults limits the faults; written as in {@code --faults}
- * @param plan the plan of a finding, which is played instead of new storms
  * @param maxOutage see {@link RequestedSettings#maxOutage}
  * @param namesSeed whether the user has chosen the first seed
  * @param count the number of storms of all shards together
@@ -55,7 +54,6 @@ public record SearchOptions(
         @Nullable String workload,
         @Nullable Duration time,
         @Nullable String faults,
-        @Nullable Path plan,
         Set<Promise> waived,
         @Nullable Duration maxOutage,
         KeptFindings kept,
@@ -80,6 +78,9 @@ public record SearchOptions(
     /** The usual length of a run of our node, which a command need not name. */
     public static final int FULL_SECONDS = 60;
 
+    /** The longest time limit of a run in memory. */
+    public static final int SECONDS_MAX = 3600;
+
     private static final long BYTES_PER_CLUSTER = 400 << 20;
 
     public SearchOptions {
@@ -93,7 +94,7 @@ public record SearchOptions(
         public @Nullable String workload;
         public @Nullable Duration time;
         public @Nullable String faults;
-        public @Nullable Path plan;
+
         public Set<Promise> waived = Set.of();
         public @Nullable Duration maxOutage;
         public KeptFindings kept = KeptFindings.NONE;
@@ -156,7 +157,6 @@ public record SearchOptions(
                     workload,
                     time,
                     faults,
-                    plan,
                     allWaived,
                     maxOutage,
                     kept,

@@ -9,7 +9,6 @@ import raft.harness.judge.FaultTotals;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeSelector;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -107,17 +106,6 @@ public final class SearchStatistics {
                             || work.stormCount() > 1
                             || (work.recoveredCount() > 0
                                     && run.waived().contains(Promise.PROGRESS));
-        }
-    }
-
-    /** Takes the replay of the plan that the user has named. Each round of it counts as a storm. */
-    public void addReplay(int roundCount, List<RunResult> runs, boolean hasPassed) {
-        stormCount += roundCount;
-        hasCompleteStorm = hasPassed;
-        for (RunResult run : runs) {
-            nodeSeconds += run.results().seconds();
-            messages = messages.plus(CoverageTotals.of(run.results().messages()));
-            addFaults(run);
         }
     }
 

@@ -23,16 +23,7 @@ public record SearchVerdict(Outcome outcome, String caveat) {
     /** Judges a search without a finding. */
     static SearchVerdict of(
             SearchOptions options, boolean hasCompleteStorm, boolean sawLeader, long leaderCount) {
-        if (options.plan() != null) {
-            return hasCompleteStorm
-                    ? new SearchVerdict(
-                            Outcome.VALID,
-                            "a bug may need another timing of the same faults; also search without"
-                                    + " --plan")
-                    : new SearchVerdict(
-                            Outcome.INSUFFICIENT_EVIDENCE,
-                            "the schedule has shown no fix; 'raft replay' says why");
-        }
+
         if (!hasCompleteStorm) {
             return new SearchVerdict(
                     Outcome.INSUFFICIENT_EVIDENCE,

@@ -306,6 +306,10 @@ public final class SubjectRun {
     }
 
     private RunParameters.Command command() {
+        if (replayed != null) {
+            return RunParameters.Command.whole(
+                    List.of(ShellWords.LAB, "replay", replayed.toString()));
+        }
         Choice choice = subject.choice();
         int nodeCount = settings.members().size();
         List<String> before = new ArrayList<>(List.of(ShellWords.LAB, "test"));
@@ -324,14 +328,14 @@ public final class SubjectRun {
         if (subject.mode().usesScheduler()) {
             before.add("--virtual-time");
         }
-        ShellWords.add(before, "--replay", replayed);
+
         before.addAll(choice.nodes().words());
         List<String> after = new ArrayList<>(choice.variantWords());
         if (!choice.binArguments().isEmpty()) {
             after.add("--");
             after.addAll(choice.binArguments());
         }
-        boolean seedDecides = subject.mode().runsInMemory() && replayed == null;
+        boolean seedDecides = subject.mode().runsInMemory();
         return new RunParameters.Command(before, seedDecides ? Simulation.name() : null, after);
     }
 }

@@ -75,9 +75,7 @@ public record WarmSearchResults(
                 statistics.nodeSeconds(),
                 seconds,
                 0,
-                options.plan() != null
-                                || (statistics.stormCount() == 0
-                                        && statistics.coverage.goals().reached().isEmpty())
+                statistics.stormCount() == 0 && statistics.coverage.goals().reached().isEmpty()
                         ? null
                         : statistics.coverage,
                 messages,

@@ -87,7 +87,7 @@ final class SessionFolder {
                 origin.bug(),
                 List.of(),
                 true,
-                new RunParameters.Command(repeat, null, List.of()),
+                RunParameters.Command.whole(repeat),
                 List.of(version, "java " + Runtime.version()),
                 subject == null ? null : RunParameters.Source.here(subject.arguments()));
     }
@@ -133,7 +133,7 @@ final class SessionFolder {
         }
     }
 
-    /** Saves how to repeat a simulated session, for {@code load} and {@code sim replay}. */
+    /** Saves how to repeat a simulated session, for {@code load} and {@code replay}. */
     void saveJourney(LiveCluster up) {
         if (!up.isSimulated()) {
             return;

@@ -7,8 +7,6 @@ import picocli.CommandLine.Option;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.NodeImplementation;
-import raft.harness.plan.Scenario;
-import raft.harness.search.CampaignFolder;
 import raft.harness.subject.Programs;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.shell.command.Consent;
@@ -16,7 +14,6 @@ import raft.shell.live.UsageException;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * The option {@code --bin}, for the commands that simulate either our node or a program of the
@@ -35,37 +32,15 @@ public final class ProgramOptions {
     }
 
     /**
-     * Prepares runs of the program in virtual time. Fails if it can run only in real time.
+     * Prepares runs of the program in the simulator. Fails if it can run only in real time.
      *
      * @param bug the value of --bug, which must be null
      */
     public ProgramRuns runs(@Nullable String bug) throws IOException, InterruptedException {
-        Programs programs = prepared(bug);
-        if (!programs.mode().runsInMemory()) {
-            throw new UsageException(
-                    programs.program().name()
-                            + " runs in real time, so a seed cannot repeat its runs; add the"
-                            + " extension 'steps' (docs/programs.md), or repeat a fault schedule"
-                            + " with './raft test --bin'");
-        }
-        return programs.runs();
-    }
-
-    /**
-     * Starts the program once, and asks what it supports.
-     *
-     * @param bug the value of --bug, which must be null
-     */
-    private Programs prepared(@Nullable String bug) throws IOException, InterruptedException {
         if (bug != null) {
             throw new UsageException("--bug changes the lab's own node; leave it out with --bin");
         }
-        Programs programs =
-                (Programs)
-                        SubjectOptions.subject(
-                                new SubjectOptions().withProgram(String.valueOf(bin)));
-        programs.prepare(List.of("n1", "n2", "n3"));
-        return programs;
+        return ((Programs) SavedSubject.inSimulator(SavedSubject.of(with(null)))).runs();
     }
 
     /**
@@ -89,17 +64,6 @@ public final class ProgramOptions {
     /** Returns this option together with the value of --bug. */
     public NodeImplementation with(@Nullable String bug) {
         return new NodeImplementation(given(), bug);
-    }
-
-    /** Describes a scenario. For a user's program, leaves out the settings of our own node. */
-    public String words(Scenario scenario) {
-        return isGiven() ? ProgramRuns.words(scenario) : scenario.words();
-    }
-
-    /** Returns these options and the given ones, to look for a seed in the saved searches. */
-    public CampaignFolder.Query query(
-            Scenario planned, @Nullable String bug, @Nullable String workload, int nodes) {
-        return new CampaignFolder.Query(with(bug), workload, nodes, words(planned));
     }
 
     /** Returns the value of --bin, or null. */

@@ -75,16 +75,6 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
     public interface User {
         /** Receives the line to print first. */
         void tookOptions(String line);
-
-        /** Returns false for an option that it takes only from the command line. */
-        default boolean takes(String option) {
-            return true;
-        }
-
-        /** Returns false for an option that shows that the file is about other nodes. */
-        default boolean knows(String option) {
-            return true;
-        }
     }
 
     /** The file and line of each option that the command took, by the option's long name. */
@@ -134,7 +124,7 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
                 places.clear();
                 return false;
             }
-            if (known == null || (spec.userObject() instanceof User user && !user.takes(name))) {
+            if (known == null) {
                 leaveOut(option, file, spec);
                 ignored.add(name + " in line " + option.name().line());
                 continue;
@@ -202,8 +192,7 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
     }
 
     private static boolean knows(CommandSpec spec, String option) {
-        return spec.findOption(option) != null
-                && (!(spec.userObject() instanceof User user) || user.knows(option));
+        return spec.findOption(option) != null;
     }
 
     private static String summary(List<String> taken, List<String> ignored) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Lets options that were written for another folder work in the working folder. */
 final class RelativePaths {
     private static final Set<String> PATHS =
-            Set.of("--workdir", "--compose", "--plan", "--replay", "--store", "--nodes-file");
+            Set.of("--workdir", "--compose", "--plan", "--store", "--nodes-file");
 
     /** Options whose value may be a path, or a command line with paths in it. */
     private static final Set<String> COMMANDS = Set.of("--bin", "--client", "--leader", "--bug");

@@ -10,6 +10,7 @@ import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.report.SourceProjectFinder;
 import raft.harness.plan.NodeImplementation;
+import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFailure;
 import raft.harness.subject.Choice;
 import raft.harness.subject.ProjectFiles;
@@ -23,6 +24,7 @@ import raft.shell.command.OwnPrograms;
 import raft.shell.command.Trust;
 import raft.shell.live.UsageException;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,13 +60,63 @@ public final class SavedSubject {
     }
 
     /**
+     * @param given replaces the saved nodes, unless it is null
      * @throws UsageException if the run may not start its nodes, or its files are damaged
      */
-    public static Choice of(SavedFailure source, Consent consent) {
+    public static Choice of(
+            SavedFailure source, @Nullable NodeImplementation given, Consent consent) {
+        if (given != null && source.scenarioFile() == null) {
+            throw new UsageException(
+                    "--bin and --bug need a test case, a saved session or a seed; leave them out,"
+                            + " because "
+                            + ShortPath.of(source.path())
+                            + " has other nodes");
+        }
+        if (given != null) {
+            return of(given);
+        }
         if (source.run() != null) {
             return ofRun(source.run(), consent);
         }
         return source.scenarioFile() == null ? ofProject() : ofScenario(source, consent);
+    }
+
+    public static Choice of(NodeImplementation nodes) {
+        Choice choice = new RunOptions().choice(nodes.bin(), nodes.bug());
+        return nodes.bin() == null ? choice.withCluster(ClusterKind.SIM) : choice;
+    }
+
+    /**
+     * Returns the nodes on which a seed runs; null if the project's nodes do not run in the
+     * simulator.
+     */
+    public static @Nullable Choice ofSeed(@Nullable NodeImplementation given) {
+        if (given != null || Home.projectFile() == null) {
+            return of(Objects.requireNonNullElse(given, new NodeImplementation(null, null)));
+        }
+        Choice project = ofProject();
+        if (project.bin() != null) {
+            return project;
+        }
+        return project.isOwnNode() ? of(project.simulatedNodes()) : null;
+    }
+
+    /**
+     * Returns these nodes, prepared.
+     *
+     * @throws UsageException if they run only in real time
+     */
+    public static Subject inSimulator(Choice choice) throws IOException, InterruptedException {
+        Subject subject = SubjectOptions.subject(choice);
+        subject.prepare(List.of("n1", "n2", "n3"));
+        if (!subject.mode().runsInMemory()) {
+            throw new UsageException(
+                    choice.bin()
+                            + " runs in real time, so a seed cannot repeat its runs; add the"
+                            + " extension 'steps' (docs/programs.md), or give a saved run to 'raft"
+                            + " replay'");
+        }
+        return subject;
     }
 
     /** Returns a sentence if the replay starts code outside the project. */
@@ -105,8 +157,7 @@ public final class SavedSubject {
 
     private static Choice ofScenario(SavedFailure source, Consent consent) {
         NodeImplementation nodes =
-                Objects.requireNonNullElse(
-                        source.showed().nodes(), new NodeImplementation(null, null));
+                Objects.requireNonNullElse(savedNodes(source), new NodeImplementation(null, null));
         if (source.showed().simulation().equals(Showed.REAL_TIME) && nodes.bin() == null) {
             throw new UsageException(
                     source.path()
@@ -114,8 +165,18 @@ public final class SavedSubject {
                             + " of its finding");
         }
         consent.require(nodes, source.path());
-        Choice choice = new RunOptions().choice(nodes.bin(), nodes.bug());
-        return nodes.bin() == null ? choice.withCluster(ClusterKind.SIM) : choice;
+        return of(nodes);
+    }
+
+    /** An older test case leaves it to the search in whose folder it lies. */
+    private static @Nullable NodeImplementation savedNodes(SavedFailure source) {
+        try {
+            return source.showed().nodes() != null
+                    ? source.showed().nodes()
+                    : CampaignFolder.at(source.path().toAbsolutePath().resolveSibling("")).nodes();
+        } catch (IOException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static Choice ofRun(SavedRun run, Consent consent) {

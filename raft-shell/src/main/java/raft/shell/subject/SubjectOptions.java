@@ -139,12 +139,6 @@ public class SubjectOptions extends RunOptions {
                 nodes());
     }
 
-    /** Returns the choice of a program, without other options. */
-    public final Choice withProgram(String program) {
-        bin = Path.of(program);
-        return choice(null, null, List.of());
-    }
-
     /**
      * Returns the subject of a choice.
      *

@@ -4,31 +4,36 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
-import raft.harness.search.CampaignFolder;
-import raft.harness.search.SavedFinding;
+import raft.harness.search.ShrunkRuns;
 import raft.harness.search.kept.Acceptance;
 import raft.harness.search.kept.Anonymizer;
 import raft.harness.search.kept.KeptFinding;
 import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.kept.Violation;
-import raft.harness.search.nightly.SavedNight;
+import raft.shell.command.InSession;
 import raft.shell.command.ProjectFindings;
 import raft.shell.history.Histories;
+import raft.shell.history.NamedRun;
+import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
@@ -94,7 +99,7 @@ public final class FindingsCommand implements Callable<Integer> {
     }
 
     /** What the commands have in common. */
-    abstract static class OfFinding implements Callable<Integer> {
+    abstract static class OfFinding implements Callable<Integer>, InSession {
         @Parameters(
                 paramLabel = "RUN",
                 defaultValue = "latest",
@@ -103,19 +108,25 @@ public final class FindingsCommand implements Callable<Integer> {
 
         @Mixin Histories histories = new Histories();
 
+        @Spec
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private CommandSpec spec;
+
+        private @Nullable Session session;
+
+        @Override
+        public void enter(Session entered) {
+            session = entered;
+        }
+
         /** A search with several findings is not enough, because each needs its own decision. */
         Path run() throws IOException {
-            SavedNight night = SavedNight.find(histories.root(), word);
-            Path search = night == null ? histories.runs().findSearch(word) : null;
+            NamedRun named = NamedRun.of(word, histories);
             List<Path> runs =
-                    night != null
-                            ? night.findings()
-                            : search == null
-                                    ? List.of(histories.find(word))
-                                    : CampaignFolder.at(search).distinctFindings().stream()
-                                            .filter(SavedFinding::hasRun)
-                                            .map(SavedFinding::evidence)
-                                            .toList();
+                    named.paths().stream()
+                            .filter(path ->
+                                    !(named instanceof NamedRun.Search) || Files.isDirectory(path))
+                            .toList();
             if (runs.size() != 1) {
                 throw new UsageException(
                         runs.isEmpty()
@@ -132,28 +143,44 @@ public final class FindingsCommand implements Callable<Integer> {
             return runs.getFirst().toRealPath();
         }
 
-        int save(@Nullable Acceptance acceptance) throws IOException {
-            KeptFindings kept = ProjectFindings.read(histories.root());
-            String given = KeptFindings.nameOf(Path.of(word));
-            boolean isKept = kept.byName().containsKey(given);
-            KeptFinding finding;
+        /** Returns the finding of the named run, shrunk unless it is kept already. */
+        private KeptFinding ofRun(KeptFindings kept, @Nullable Acceptance acceptance)
+                throws IOException, InterruptedException {
+            Path run;
+            KeptFinding whole;
             try {
-                finding =
-                        isKept
-                                ? kept.named(given)
-                                : KeptFinding.of(run(), ProjectFindings.project());
+                run = run();
+                whole = KeptFinding.of(run, ProjectFindings.project());
             } catch (IOException e) {
                 throw new UsageException(String.valueOf(e.getMessage()));
             }
-            if (!isKept
-                    && acceptance != null
-                    && acceptance.log() != null
-                    && !Violation.of(run()).hasLogged(Pattern.compile(acceptance.log()))) {
+            String log = acceptance == null ? null : acceptance.log();
+            if (!hasLogged(run, log)) {
                 throw new UsageException(
                         "no node of that run has logged '"
-                                + acceptance.log()
+                                + log
                                 + "'; copy the pattern from a node.log");
             }
+            if (kept.nameOfSame(whole) != null) {
+                return whole;
+            }
+            Path small =
+                    new ShrinkingBeforeKeep(spec.commandLine(), session, histories.root())
+                            .smallest(run);
+            return !small.equals(run) && hasLogged(small, log)
+                    ? KeptFinding.of(small, ProjectFindings.project())
+                    : whole;
+        }
+
+        private static boolean hasLogged(Path run, @Nullable String pattern) throws IOException {
+            return pattern == null || Violation.of(run).hasLogged(Pattern.compile(pattern));
+        }
+
+        int save(@Nullable Acceptance acceptance) throws IOException, InterruptedException {
+            KeptFindings kept = ProjectFindings.read(histories.root());
+            String given = KeptFindings.nameOf(Path.of(word));
+            boolean isKept = kept.byName().containsKey(given);
+            KeptFinding finding = isKept ? kept.named(given) : ofRun(kept, acceptance);
             String name = isKept ? given : kept.nameFor(finding);
             kept.write(name, kept.byName().getOrDefault(name, finding).with(acceptance));
             PrintWriter out = histories.out();
@@ -186,11 +213,12 @@ public final class FindingsCommand implements Callable<Integer> {
     @Command(
             name = "keep",
             mixinStandardHelpOptions = true,
-            description = "Keep a finding as a regression test; also undoes 'accept'",
+            description =
+                    "Shrink a finding, and keep it as a regression test; also undoes 'accept'",
             footer = "Example: raft findings keep latest")
     static final class Keep extends OfFinding {
         @Override
-        public Integer call() throws IOException {
+        public Integer call() throws IOException, InterruptedException {
             return save(null);
         }
     }
@@ -215,7 +243,7 @@ public final class FindingsCommand implements Callable<Integer> {
         @Nullable String log;
 
         @Override
-        public Integer call() throws IOException {
+        public Integer call() throws IOException, InterruptedException {
             try {
                 return save(new Acceptance(reason, log));
             } catch (IllegalArgumentException e) {
@@ -248,7 +276,10 @@ public final class FindingsCommand implements Callable<Integer> {
             String same =
                     kept.byName().isEmpty() || !RepeatCommand.canReplay(new SavedRun(run))
                             ? null
-                            : kept.nameOfSame(KeptFinding.of(run, ProjectFindings.project()));
+                            : kept.nameOfSame(
+                                    KeptFinding.of(
+                                            Objects.requireNonNullElse(ShrunkRuns.of(run), run),
+                                            ProjectFindings.project()));
             String text =
                     new FindingMarkdown(
                                     new SavedRun(run),

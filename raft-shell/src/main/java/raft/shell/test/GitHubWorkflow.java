@@ -66,7 +66,7 @@ final class GitHubWorkflow {
                 .withPart("variables", !job.variables().isEmpty())
                 .withPart("nights", job.command().equals("nightly"))
                 .with("PRINTED_BY", lab(folder()) + " " + job.arguments() + own)
-                .with("NAME", job.name())
+                .with("NAME", job.command())
                 .with("NUMBERS", numbers.toString())
                 .with("SET_UP", setUp.stripTrailing())
                 .with("FOLDER", JsonMapper.shared().writeValueAsString(layout.folder()))

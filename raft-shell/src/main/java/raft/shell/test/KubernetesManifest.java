@@ -22,7 +22,7 @@ record KubernetesManifest(ShardJob job, String image, List<String> inPod) {
                 .withPart("secrets", !job.secrets().isEmpty())
                 .with("COMMAND", job.command())
                 .with("OPTIONS", job.arguments())
-                .with("NAME", job.name())
+                .with("NAME", job.command())
                 .with("SHARDS", Integer.toString(job.shardCount()))
                 .with("IMAGE", image)
                 .with("ARGUMENTS", json(SecretVariables.withoutValues(inPod)))
@@ -36,7 +36,7 @@ record KubernetesManifest(ShardJob job, String image, List<String> inPod) {
     }
 
     private String secretName() {
-        return "raft-" + job.name();
+        return "raft-" + job.command();
     }
 
     /** Returns a name that is valid as a key of a Secret and as a variable of the shell. */

@@ -58,7 +58,7 @@ final class OneTest {
                         program == null
                                 ? null
                                 : new SubjectRun.ProgramOrigin(program.words(size), program.files),
-                        request.replayed(),
+                        null,
                         context(subject));
     }
 

@@ -1,24 +1,13 @@
 package raft.shell.test;
 
 import raft.harness.explain.report.Results;
-import raft.harness.explain.report.ShortPath;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.subject.Programs;
 import raft.harness.support.files.ShellWords;
 
-import java.nio.file.Path;
-
 /** What the user can do next after a test of a program. */
 record ProgramAdvice(Programs tested, Settings settings) {
-    /** Returns the command that shrinks a failed run, or "" if it has none. */
-    String shrink(Path scenario) {
-        return tested.mode().runsInMemory()
-                        && settings.asked().availability() == null
-                        && tested.choice().binArguments().isEmpty()
-                ? ShellWords.lab("sim shrink ") + ShortPath.argument(scenario)
-                : "";
-    }
 
     /** Returns advice on how to test more after a valid run, or "". It may have several lines. */
     String searchMore(Results results) {

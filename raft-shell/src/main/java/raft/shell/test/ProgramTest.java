@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * The part of {@code ./raft test} that exists only for a program of {@code --bin}. Above all, it
- * finds a scenario to run: for {@code --replay}, {@code --search} and {@code --chapter}.
+ * finds a scenario to run for {@code --chapter}.
  */
 final class ProgramTest {
     /** In Maelstrom, a rate of 0 means a cluster without clients. */

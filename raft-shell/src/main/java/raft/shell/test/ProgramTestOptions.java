@@ -8,19 +8,11 @@ import picocli.CommandLine.Option;
 import raft.harness.plan.Chapter;
 import raft.shell.command.DurationOption;
 
-import java.nio.file.Path;
 import java.time.Duration;
 
 /** The options of {@code test} that need {@code --bin}. */
 final class ProgramTestOptions {
     @Mixin MaelstromOptions maelstrom = new MaelstromOptions();
-
-    @Option(
-            names = "--replay",
-            hidden = true,
-            paramLabel = "FILE",
-            description = "with --bin or --cluster sim: repeat a run from its scenario.json")
-    @Nullable Path replay;
 
     @Option(
             names = "--chapter",
@@ -48,15 +40,15 @@ final class ProgramTestOptions {
     @Nullable Duration endsIn;
 
     /** Returns what is wrong with the options, or "". */
-    String problem(boolean hasProgram, boolean runsInMemory) {
-        if (search != null && (search.isZero() || replay != null || chapter != null)) {
-            return "--search needs a time above 0, and cannot be used with --replay or --chapter";
+    String problem(boolean hasProgram) {
+        if (search != null && (search.isZero() || chapter != null)) {
+            return "--search needs a time above 0, and cannot be used with --chapter";
         }
         if (!hasProgram) {
             return !maelstrom.arguments.isEmpty()
                     ? "unexpected argument '" + maelstrom.arguments.getFirst() + "'"
-                    : maelstrom.isGiven() || (replay != null && !runsInMemory) || chapter != null
-                            ? "--replay, --chapter and the options of Maelstrom need --bin PROGRAM"
+                    : maelstrom.isGiven() || chapter != null
+                            ? "--chapter and the options of Maelstrom need --bin PROGRAM"
                             : "";
         }
         if (chapter != null && (chapter < 1 || chapter > Chapter.values().length)) {
@@ -67,6 +59,6 @@ final class ProgramTestOptions {
 
     /** Returns whether to check a chapter of the course. */
     boolean checksChapter() {
-        return chapter != null && replay == null;
+        return chapter != null;
     }
 }

@@ -73,16 +73,13 @@ record ReplayOutput(TestOutput printer, ReplayResult result) {
                         : printer.json(saved.results());
         json.put("verdict", result.outcome().label()).put("result", result.kind().label());
         json.set("replay", JsonMapper.shared().valueToTree(result.figures()));
-        // Scripts read these fields from the replay of a search's finding.
+
         FindingSignature finding = result.chiefFinding();
         Path folder = saved == null ? Path.of("") : saved.folder();
-        json.put("search", folder.toString())
-                .put("findings", finding == null ? 0 : 1)
-                .put("seeds", result.runs().size());
+
         if (finding != null) {
-            json.put("finding", finding.words())
-                    .put("count", 1)
-                    .put("explain", RepeatCommand.explaining(folder));
+            json.put("finding", finding.words()).put("explain", RepeatCommand.explaining(folder));
+
             json.set("signature", JsonMapper.shared().valueToTree(finding));
             ArrayNode preconditions = json.putArray("preconditions");
             result.chiefPreconditions().forEach(preconditions::add);

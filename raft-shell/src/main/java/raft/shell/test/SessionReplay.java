@@ -1,15 +1,25 @@
 package raft.shell.test;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.RunParameters;
+import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.Outcome;
+import raft.harness.plan.NodeImplementation;
 import raft.harness.search.replay.ReplayResult;
+import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.travel.Journey;
+import raft.harness.virtual.sim.travel.JourneyFile;
 import raft.harness.virtual.sim.travel.Moment;
 import raft.harness.virtual.sim.travel.Reenactment;
+import raft.shell.command.Consent;
+import raft.shell.subject.SavedSubject;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -18,14 +28,13 @@ import java.util.function.Consumer;
  *
  * @param events whether to print every event
  * @param check whether to repeat it twice, and compare
- * @param isProgram whether its nodes are a program of the user
  */
-record SessionReplay(boolean events, boolean check, boolean isProgram) {
+public record SessionReplay(boolean events, boolean check) {
 
     /**
      * @param isSame whether the replay had the events of the session
      */
-    record Ending(Outcome outcome, boolean isSame) {
+    public record Ending(Outcome outcome, boolean isSame) {
 
         /**
          * Returns the last line of {@code raft replay}. A session has no plan for other seeds, so
@@ -41,8 +50,33 @@ record SessionReplay(boolean events, boolean check, boolean isProgram) {
         }
     }
 
-    Ending play(Journey saved, NodeCode code, PrintWriter out)
+    /**
+     * @param given replaces the session's nodes, unless it is null
+     */
+    public Ending play(
+            Path file, @Nullable NodeImplementation given, Consent consent, PrintWriter out)
             throws IOException, InterruptedException {
+        Journey saved = JourneyFile.read(file);
+        NodeImplementation nodes = given != null ? given : savedNodes(file, saved, consent);
+        return play(saved, SavedSubject.inSimulator(SavedSubject.of(nodes)), out);
+    }
+
+    /** A session names only its mutant. The run in whose folder it lies also names a program. */
+    private static NodeImplementation savedNodes(Path file, Journey saved, Consent consent) {
+        RunParameters run = new SavedRun(file.resolveSibling("")).parameters();
+        if (run.bin() != null || run.plantedBug() != null) {
+            var nodes = new NodeImplementation(run.bin(), run.plantedBug());
+            consent.require(nodes, file.resolveSibling(SavedRun.TEST));
+            return nodes;
+        }
+        var nodes = new NodeImplementation(null, saved.plant());
+        consent.require(nodes, file);
+        return nodes;
+    }
+
+    private Ending play(Journey saved, Subject subject, PrintWriter out)
+            throws IOException, InterruptedException {
+        NodeCode code = subject.code();
         Reenactment.Result repeated = Reenactment.of(saved, code);
         SimOutput.note(out, repeated.note());
         Journey journey = repeated.journey();
@@ -56,7 +90,7 @@ record SessionReplay(boolean events, boolean check, boolean isProgram) {
                             ? "the repeated run had the same events"
                             : "the repeated run was NOT the same");
             if (!equal) {
-                return new Ending(Outcome.VIOLATION, false);
+                return new Ending(Outcome.UNKNOWN, false);
             }
         }
         // Other events may miss a violation that the session showed.
@@ -81,7 +115,7 @@ record SessionReplay(boolean events, boolean check, boolean isProgram) {
                         : "the replay does NOT match the recording up to event #"
                                 + saved.eventCount());
         if (!result.same()) {
-            SimOutput.note(out, Divergence.ofSession(isProgram));
+            SimOutput.note(out, Divergence.ofSession(code.program() != null));
         }
         if (!result.judgment().words().isEmpty()) {
             SimOutput.print(out, result.judgment().words());

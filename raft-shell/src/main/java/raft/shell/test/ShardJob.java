@@ -9,17 +9,12 @@ import java.util.stream.Stream;
 /**
  * A search that a scheduler runs in shards.
  *
- * @param command for example "sim run"
+ * @param command for example "search"
  * @param options each is one word, such as "--budget=4h"; secret variables lose their values
  */
 record ShardJob(String command, List<String> options, int shardCount) {
     ShardJob {
         options = SecretVariables.withoutValues(options);
-    }
-
-    /** Returns a name for the job. */
-    String name() {
-        return command.replace(' ', '-');
     }
 
     /** Returns the arguments of {@code ./raft}, without those that differ between the shards. */

@@ -248,7 +248,7 @@ final class ShardOptions {
                 throw new IOException(
                         e.getMessage()
                                 + "; to merge the finished shards, run ./raft "
-                                + command()
+                                + spec.name()
                                 + " --merge "
                                 + logs,
                         e);
@@ -288,21 +288,16 @@ final class ShardOptions {
     }
 
     private List<String> inContainer(String part, List<String> more) {
-        List<String> words = new ArrayList<>(List.of(command().split(" ")));
+        List<String> words = new ArrayList<>(List.of(spec.name()));
         words.addAll(options());
         words.addAll(more);
         words.addAll(List.of("--shard=" + part, "--store=/tmp/results", "--print-results"));
         return words;
     }
 
-    /** Returns the command's name, for example "sim run". */
-    private String command() {
-        return spec.qualifiedName().replaceFirst("^raft>? ", "");
-    }
-
     private void print(Scheduler scheduler, List<String> more) throws IOException {
         int count = shards == null ? Math.min(SHARDS, shardsMax) : shards;
-        ShardJob job = new ShardJob(command(), options(), count);
+        ShardJob job = new ShardJob(spec.name(), options(), count);
         if (scheduler == Scheduler.GITHUB) {
             printWorkflow(job);
         } else {

@@ -5,24 +5,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code ./raft sim}: searches, replays and shrinks simulated runs, and counts the planted bugs
- * found.
- */
+/** {@code ./raft sim}: measures the lab itself. */
 @Command(
         name = "sim",
+        hidden = true,
         mixinStandardHelpOptions = true,
-        header = "Replay and shrink runs of the simulator; measure the mutant score",
-        description =
-                "Search, replay and shrink runs. In the simulator, a seed always gives the same"
-                        + " run.",
-        footer = {"", "Examples:", "  ./raft sim run --count 1000", "  ./raft sim replay 42"},
-        subcommands = {
-            SimRunCommand.class,
-            SimReplayCommand.class,
-            SimShrinkCommand.class,
-            SimScoreCommand.class
-        })
+        description = "Measure how many mutants the simulator finds",
+        footer = {"", "Example: raft sim score"},
+        subcommands = SimScoreCommand.class)
 public final class SimCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -30,7 +20,6 @@ public final class SimCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "a command is missing: run, replay, shrink or score");
+        throw new ParameterException(spec.commandLine(), "a command is missing: score");
     }
 }

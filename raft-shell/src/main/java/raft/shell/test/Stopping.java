@@ -4,6 +4,7 @@ import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.run.Interruptible;
+import raft.harness.subject.Subject;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.ShutdownHook;
 import raft.shell.live.Session;
@@ -42,8 +43,14 @@ final class Stopping implements AutoCloseable {
         }
     }
 
+    /** Returns the kind of stop that suits these nodes. */
+    static Stopping of(
+            Subject subject, @Nullable Session shell, PrintWriter err, IntSupplier status) {
+        return subject.mode().runsInMemory() ? bySignal(err) : new Stopping(shell, status);
+    }
+
     /** For runs in memory, whose processes a shutdown would end at once. A second Ctrl-C quits. */
-    static Stopping bySignal(PrintWriter err) {
+    private static Stopping bySignal(PrintWriter err) {
         Stopping stop = new Stopping(null, () -> ExitStatus.FAILURE);
         ShutdownHook.remove(stop.hook);
         stop.signalBefore =

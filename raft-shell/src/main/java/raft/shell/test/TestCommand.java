@@ -34,14 +34,11 @@ import raft.harness.search.engine.Search;
 import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.kept.KeptFindings;
-import raft.harness.search.replay.OlderSimulationReplay;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
 import raft.harness.support.files.FileTools;
-import raft.harness.virtual.sim.ScenarioFile;
-import raft.harness.virtual.sim.Showed;
 import raft.harness.workload.Workloads;
 import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
@@ -211,10 +208,7 @@ public final class TestCommand
     TestRequest request() {
         try {
             Choice choice = tested.choice(programs.maelstrom.arguments);
-            Path file = programs.replay;
-            boolean simulates = file != null && choice.bug() != null && choice.leavesClusterOpen();
-            Subject subject = subject(simulates ? choice.withCluster(ClusterKind.SIM) : choice);
-            subject = inChosenTime(subject);
+            Subject subject = inChosenTime(subject(choice));
             ProgramTest program =
                     subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
             List<String> members = members(subject);
@@ -222,20 +216,7 @@ public final class TestCommand
             if (program != null) {
                 requestedSettings = program.interpret(requestedSettings);
             }
-            if (file == null || (program == null && !subject.mode().runsInMemory())) {
-                return validate(
-                        new TestRequest(subject, program, members, requestedSettings, null, null));
-            }
-            Scenario replayed = ScenarioFile.read(file);
-            Showed showed = ScenarioFile.showed(file);
-            // Our own node would pass, which says nothing about that program.
-            require(
-                    program != null || showed.nodes() == null || showed.nodes().bin() == null,
-                    file + " is the run of a program; name it with --bin");
-            requestedSettings = requestedSettings.withFinding(showed.finding());
-            return validate(
-                    new TestRequest(subject, program, members, requestedSettings, null, file)
-                            .repeating(replayed));
+            return validate(new TestRequest(subject, program, members, requestedSettings, null));
 
         } catch (IllegalArgumentException | IOException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -256,9 +237,7 @@ public final class TestCommand
 
             return subject.nodes();
         }
-        if (programs.replay == null) {
-            requireSize(count);
-        }
+        requireSize(count);
         return programs.maelstrom.nodes(count);
     }
 
@@ -293,9 +272,7 @@ public final class TestCommand
         if (against != null) {
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
-        String problem =
-                programs.problem(
-                        request.program() != null, request.subject().mode().runsInMemory());
+        String problem = programs.problem(request.program() != null);
         require(problem.isEmpty(), problem);
         String refusal = request.subject().whyNot(request.asked().workload());
         if (request.program() != null && !refusal.isEmpty()) {
@@ -516,8 +493,12 @@ public final class TestCommand
                                     .toList());
         }
         printer().printAboutPlan(test.settings.asked().faults(), results);
-        if (status == ExitStatus.VALID && test.request.subject().mode().runsInMemory()) {
-            compareWithSaved(test, Path.of(results.run()));
+        if (status == ExitStatus.VALID
+                && test.request.subject().mode().runsInMemory()
+                && seed != null
+                && seed.isOfOtherSimulation()) {
+            tell(seed.otherRun());
+            status = ExitStatus.UNKNOWN;
         }
         if (accepted != null) {
             status = searchGates.isEmpty() ? ExitStatus.VALID : ExitStatus.UNKNOWN;
@@ -528,33 +509,6 @@ public final class TestCommand
     /** Whoever plays the plan of a finding asks whether it still shows. */
     private static boolean isReplay(OneTest test) {
         return test.settings.asked().faults().finding() != null;
-    }
-
-    /**
-     * A valid simulated test says little about a failure that another version of the simulation has
-     * saved.
-     */
-    private void compareWithSaved(OneTest test, Path run) throws IOException, InterruptedException {
-        Seed named = seed != null && seed.number() == test.settings.seed() ? seed : null;
-        Path saved =
-                programs.replay != null || named == null
-                        ? programs.replay
-                        : SeedOrigin.scenario(run, named);
-        String note = "";
-        boolean isDoubtful = false;
-        if (saved != null) {
-            OlderSimulationReplay found =
-                    OlderSimulationReplay.ofTest(saved, test.request.subject());
-            note = found.note();
-            isDoubtful = found.isDoubtful();
-        } else if (named != null) {
-            isDoubtful = named.isOfOtherSimulation();
-            note = isDoubtful ? SeedOrigin.otherSimulation(named) : "";
-        }
-        if (!note.isEmpty()) {
-            tell(note);
-        }
-        status = isDoubtful ? ExitStatus.UNKNOWN : status;
     }
 
     private Results runBesideOthers(OneTest first, Path root, Stopping stop)

@@ -9,6 +9,7 @@ import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunGaps;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.report.SideBySideRunResults;
 import raft.harness.explain.report.TerminalSummary;
 import raft.harness.faults.FaultChoice;
@@ -30,7 +31,6 @@ import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
-import raft.harness.virtual.sim.ScenarioFile;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 import raft.shell.live.Session;
@@ -169,9 +169,13 @@ record TestOutput(
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
             if (status == ExitStatus.VIOLATION) {
-                String shrink = advice == null ? "" : advice.shrink(run.resolve(ScenarioFile.NAME));
-                if (!shrink.isEmpty()) {
-                    out.println("Make it smaller: " + shrink);
+                if (!test.request.subject().choice().isOwnNode()
+                        && (test.request.subject().mode().runsInMemory()
+                                || !results.faults().isEmpty())) {
+                    out.println(
+                            "Make it smaller: "
+                                    + ShellWords.lab("shrink ")
+                                    + ShortPath.argument(run));
                 }
                 out.println("To explain: " + RepeatCommand.explaining(run));
 

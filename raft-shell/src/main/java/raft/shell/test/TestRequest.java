@@ -16,38 +16,29 @@ import java.util.List;
  *
  * @param program null unless the subject is a program of {@code --bin}
  * @param repeated the run to repeat, or null
- * @param replayed the file of that run, if the user has named one
  */
 record TestRequest(
         Subject subject,
         @Nullable ProgramTest program,
         List<String> members,
         RequestedSettings asked,
-        @Nullable Scenario repeated,
-        @Nullable Path replayed) {
+        @Nullable Scenario repeated) {
 
     TestRequest repeating(Scenario saved) {
         return new TestRequest(
-                subject,
-                program,
-                Scenario.members(saved.options()),
-                asked.repeating(saved),
-                saved,
-                replayed);
+                subject, program, Scenario.members(saved.options()), asked.repeating(saved), saved);
     }
 
     TestRequest with(Subject other) {
-        return new TestRequest(other, program, members, asked, repeated, replayed);
+        return new TestRequest(other, program, members, asked, repeated);
     }
 
     TestRequest withTime(Duration limit) {
-        return new TestRequest(
-                subject, program, members, asked.withTime(limit), repeated, replayed);
+        return new TestRequest(subject, program, members, asked.withTime(limit), repeated);
     }
 
     TestRequest withPlanFile(Path file) {
-        return new TestRequest(
-                subject, program, members, asked.withPlan(null, file), repeated, replayed);
+        return new TestRequest(subject, program, members, asked.withPlan(null, file), repeated);
     }
 
     /**

@@ -108,7 +108,7 @@ public final class BranchCommands {
                     + " sent.",
                 "",
                 "Examples:",
-                "  save found.json          then: ./raft sim replay found.json",
+                "  save found.json          then: ./raft replay found.json",
                 "  save found.raft          then: ./raft shell -f found.raft",
                 "  save                     print the script"
             })
@@ -168,7 +168,7 @@ public final class BranchCommands {
             sayInText(
                     "saved as "
                             + target
-                            + "; './raft sim replay "
+                            + "; './raft replay "
                             + target
                             + ProgramOptions.words(origin == null ? null : origin.program())
                             + "' repeats it");

@@ -26,15 +26,15 @@ import raft.harness.plan.SimOptions;
 import raft.harness.run.PlantedBug;
 import raft.harness.run.SessionWaivers;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.replay.OlderSimulationReplay;
+import raft.harness.search.replay.RepeatedTestCase;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.subject.follow.FollowedCluster;
-import raft.harness.support.files.ShellWords;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.virtual.sim.Showed;
 import raft.harness.virtual.sim.travel.Decision;
 import raft.harness.virtual.sim.travel.Decision.Act;
 import raft.harness.virtual.sim.travel.Journey;
@@ -44,6 +44,7 @@ import raft.harness.virtual.sim.travel.Reenactment;
 import raft.harness.virtual.sim.travel.Travel;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
+import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
@@ -65,8 +66,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** {@code load}: opens a simulated run, so that the user can step forwards and back in it. */
 @Command(
@@ -74,7 +73,7 @@ import java.util.stream.Stream;
         description = "Step through a run from the simulator or from virtual time.",
         footer = {
             "",
-            "A seed gives the same run as './raft sim replay SEED'.",
+            "With the same --time-limit, a seed gives the same run as './raft replay SEED'.",
             "Runs of the workload versioned-register cannot be loaded.",
             "",
             "Examples:",
@@ -82,7 +81,7 @@ import java.util.stream.Stream;
             "  load latest                 the newest run, unless it ran in real time",
             "  load 7 --bug C6 --time-limit 10s",
             "  load --bug L1 --find        the first seed that shows this bug",
-            "  load failing.json           a file from 'sim shrink' or 'save'"
+            "  load failing.json           a file from 'shrink --file' or 'save'"
         })
 public final class LoadCommand extends Verb {
     private static final long SEEDS_MAX = 500;
@@ -153,9 +152,13 @@ public final class LoadCommand extends Verb {
                     : repeat(SavedFailure.ofScenario(file), what);
         }
         findProgram();
+        if (seed != null && seed.isOfOtherSimulation()) {
+            sayOrTell("none", seed.otherRun());
+            return ExitStatus.UNKNOWN;
+        }
         return seed == null
                 ? found()
-                : repeat(original(seed, ofSeed(seed.number())), seed.toString());
+                : repeat(untried(seed, ofSeed(seed.number())), seed.toString());
     }
 
     private void findProgram() throws IOException, InterruptedException {
@@ -185,7 +188,7 @@ public final class LoadCommand extends Verb {
             throw new UsageException(
                     "'load' cannot check the workload "
                             + scenario.workload()
-                            + "; use './raft sim replay'");
+                            + "; use './raft replay'");
         }
         return scenario;
     }
@@ -278,8 +281,8 @@ public final class LoadCommand extends Verb {
             Recorded recorded =
                     Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
-                SavedFailure original = original(Seed.here(seed), scenario);
-                OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
+                RepeatedTestCase found =
+                        RepeatedTestCase.of(untried(Seed.here(seed), scenario), code);
                 return begin(found, recorded, code, Seed.here(seed).toString());
             }
         }
@@ -287,19 +290,15 @@ public final class LoadCommand extends Verb {
         return 2;
     }
 
-    private SavedFailure original(Seed seed, Scenario planned) throws IOException {
-        return SavedFailure.findSeed(
-                session().histories(),
-                seed,
-                planned,
-                programs.query(planned, bug, workload, nodes));
+    private static SavedFailure untried(Seed seed, Scenario planned) {
+        return SavedFailure.ofSeed(seed, planned, Showed.NOTHING);
     }
 
     private int repeat(SavedFailure original, String words)
             throws IOException, InterruptedException {
         var _ = checkable(original.scenario());
         NodeCode code = code(bug);
-        OlderSimulationReplay found = OlderSimulationReplay.of(original, code);
+        RepeatedTestCase found = RepeatedTestCase.of(original, code);
         Recorded run = Recorded.of(found.scenario(), code);
         return begin(found, run, code, lastingName(original, run, words));
     }
@@ -307,15 +306,13 @@ public final class LoadCommand extends Verb {
     /** Names a failed run for the session's script, so that later versions do not mistake it. */
     private static String lastingName(SavedFailure original, Recorded run, String given) {
         Seed seed = original.seed();
-        if (seed != null && original.scenarioFile() != null) {
-            return ShellWords.quoted(original.scenarioFile().toString());
-        }
+
         return seed != null && seed.simulation() == null && run.result().failed()
                 ? Seed.here(seed.number()).toString()
                 : given;
     }
 
-    private int begin(OlderSimulationReplay found, Recorded run, NodeCode code, String words)
+    private int begin(RepeatedTestCase found, Recorded run, NodeCode code, String words)
             throws IOException {
         LiveCluster up =
                 take(
@@ -337,20 +334,15 @@ public final class LoadCommand extends Verb {
                                 null,
                                 waivers(run.options())));
         Judgment judgment = run.result().judgment();
-        String note =
-                Stream.of(
-                                OlderSimulationReplay.substitution(found.saved()),
-                                found.note(run.result(), programs.with(bug)),
-                                judgment.outcome() == Outcome.VALID ? found.seedCaveat() : "")
-                        .filter(sentence -> !sentence.isEmpty())
-                        .collect(Collectors.joining(" "));
-        int status = found.outcome(run.result(), Outcome.VALID).exitStatus();
+        String note = found.difference(run.result(), programs.with(bug));
+        int status = found.isMissed() ? ExitStatus.UNKNOWN : ExitStatus.VALID;
         if (isJson()) {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("seed", run.options().seed());
             object.put("nodes", up.nodes());
             object.put("events", run.eventCount());
-            object.put("verdict", found.outcome(run.result(), judgment.outcome()).label());
+            object.put(
+                    "verdict", (found.isMissed() ? Outcome.UNKNOWN : judgment.outcome()).label());
             object.put(
                     "finder",
                     judgment.outcome() == Outcome.UNKNOWN
@@ -393,7 +385,7 @@ public final class LoadCommand extends Verb {
                     TextLines.wrap(
                                     "",
                                     "this failure was found only after the run, so you cannot step"
-                                            + " to it; './raft sim replay' shows it",
+                                            + " to it; './raft replay' shows it",
                                     width())
                             .stream()
                             .map(paint::unsure)

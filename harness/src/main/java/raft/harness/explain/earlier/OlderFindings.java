@@ -1,5 +1,6 @@
 package raft.harness.explain.earlier;
 
+import raft.harness.judge.Rules;
 import raft.harness.support.files.ShellWords;
 
 import tools.jackson.databind.JsonNode;
@@ -32,5 +33,22 @@ public final class OlderFindings {
             }
         }
         return findings;
+    }
+
+    /**
+     * Version 0.1.0 put the finder before the name of a rule, and named no rule for the checker.
+     */
+    public static void correctRule(ObjectNode failure) {
+        if (!failure.has("schema") && !failure.has("explain")) {
+            String finder = failure.path("finder").asString("");
+            String rule = failure.path("rule").asString("");
+            if (rule.startsWith(finder + " ") || rule.equals(finder)) {
+                failure.put(
+                        "rule",
+                        finder.equals("checker")
+                                ? Rules.LINEARIZABILITY.name()
+                                : rule.substring(finder.length()).strip());
+            }
+        }
     }
 }

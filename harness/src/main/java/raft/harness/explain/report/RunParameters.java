@@ -146,11 +146,19 @@ public record RunParameters(
      *
      * @param before the words before the settings
      * @param simulation the version of the simulation that the seed needs, or null
+     * @param after null if the command takes no settings
      */
-    public record Command(List<String> before, @Nullable String simulation, List<String> after) {
+    public record Command(
+            List<String> before, @Nullable String simulation, @Nullable List<String> after) {
+        public static Command whole(List<String> words) {
+            return new Command(words, null, null);
+        }
+
         private String with(List<String> settings) {
             return ShellWords.line(
-                    Stream.of(before, settings, after).flatMap(List::stream).toList());
+                    after == null
+                            ? before
+                            : Stream.of(before, settings, after).flatMap(List::stream).toList());
         }
     }
 

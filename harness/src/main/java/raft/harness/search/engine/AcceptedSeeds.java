@@ -10,6 +10,7 @@ import raft.harness.search.CampaignFolder;
 import raft.harness.search.Finding;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.SeedRecorder;
 import raft.harness.search.ShrunkScenario;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.kept.ShrunkSightings;

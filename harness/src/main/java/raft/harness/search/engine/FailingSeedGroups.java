@@ -10,6 +10,7 @@ import raft.harness.search.Finding;
 import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.SeedRecorder;
 import raft.harness.search.Shrinker;
 import raft.harness.search.ShrunkScenario;
 import raft.harness.subject.Subject;

@@ -54,12 +54,6 @@ record FailureSaver(SearchOptions options, CampaignFolder folder, Triage triage)
             RunFolder.pointLatest(
                     options.root().toAbsolutePath(),
                     result.runs().getFirst().folder().toAbsolutePath());
-        } else if (options.plan() != null
-                && Files.exists(options.plan().resolveSibling(SavedRun.TEST))) {
-            // The runs that have passed are gone, and the user may want to replay this one again.
-            RunFolder.pointLatest(
-                    options.root().toAbsolutePath().normalize(),
-                    options.plan().toAbsolutePath().resolveSibling("").normalize());
         }
     }
 

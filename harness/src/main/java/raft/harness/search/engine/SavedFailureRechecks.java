@@ -51,22 +51,14 @@ final class SavedFailureRechecks {
         this.listener = listener;
     }
 
-    /**
-     * Takes the plan that the user has named, or else the newest failures that the options allow,
-     * each once.
-     *
-     * @throws IOException with one sentence, if the search cannot play that plan
-     */
+    /** Takes the kept findings, and the newest failures that the options allow, each once. */
     static SavedFailureRechecks of(
             Subject subject,
             SearchOptions options,
             CampaignFolder.Parameters wanted,
             SearchListener listener)
             throws IOException {
-        if (options.plan() != null) {
-            return new SavedFailureRechecks(
-                    List.of(SavedFailure.ofPlanOption(options.plan(), subject, options)), listener);
-        }
+
         Map<SavedFailure, String> kept = kept(subject, options, listener);
         List<SavedFailure> all = new ArrayList<>(kept.keySet());
         all.addAll(options.retries() ? newest(subject, options, wanted, listener) : List.of());
@@ -106,7 +98,7 @@ final class SavedFailureRechecks {
             throws IOException {
         Map<List<Object>, SavedFailure> all = new LinkedHashMap<>();
         for (CampaignFolder search : CampaignFolder.newestFirst(options.root())) {
-            Path record = search.path().resolve("campaign.json");
+            Path record = search.path().resolve(CampaignFolder.RECORD);
             try {
                 if (!Files.isRegularFile(record)
                         || !listener.trusts(record)
@@ -140,7 +132,7 @@ final class SavedFailureRechecks {
                     Deadline.after(Duration.ofMillis((long) (1e3 * end.secondsLeft() / left--)));
             ReplayResult result =
                     end.hasPassed() || listener.isStopped() ? null : loop.retry(saved, share, end);
-            print(saved, result, result != null && result.mode().usesScheduler());
+            print(saved, result);
             if (stillShows(saved, result)) {
                 stillShowing.add(accepted.get(names.get(saved)));
             }
@@ -156,19 +148,11 @@ final class SavedFailureRechecks {
         return stillShowing;
     }
 
-    /**
-     * Replays the plan that the user has named. Its last run comes to its end, however late that
-     * is.
-     */
-    void replayPlan(SearchLoop loop, Deadline end) throws IOException, InterruptedException {
-        SavedFailure plan = failures.getFirst();
-        print(plan, loop.retry(plan, end, Deadline.NEVER), true);
-    }
-
-    private void print(SavedFailure saved, @Nullable ReplayResult result, boolean hasEvidence)
-            throws IOException {
+    private void print(SavedFailure saved, @Nullable ReplayResult result) throws IOException {
         String evidence =
-                result != null && hasEvidence ? new ReplayResultWording(result).evidence() : "";
+                result != null && result.mode().usesScheduler()
+                        ? new ReplayResultWording(result).evidence()
+                        : "";
         listener.print(
                 "%s (%s) %s%s"
                         .formatted(

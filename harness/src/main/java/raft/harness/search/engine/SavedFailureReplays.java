@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
-import raft.harness.judge.Outcome;
+import raft.harness.plan.RequestedSettings;
 import raft.harness.search.Deadline;
 import raft.harness.search.Finding;
 import raft.harness.search.RunPool;
@@ -12,18 +12,19 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
-import raft.harness.search.SearchStatistics;
-import raft.harness.search.replay.AimedSearch;
 import raft.harness.search.replay.FastClockPlayer;
 import raft.harness.search.replay.FixConfirmationQuota;
 import raft.harness.search.replay.PlanPlayer;
 import raft.harness.search.replay.Replay;
 import raft.harness.search.replay.ReplayBaseline;
+import raft.harness.search.replay.ReplayOptions;
+import raft.harness.search.replay.ReplayPlayers;
 import raft.harness.search.replay.ReplayResult;
 import raft.harness.search.replay.ReplayRun;
+import raft.harness.search.replay.SavedTestPlayer;
 import raft.harness.search.replay.VirtualTimePlayer;
 import raft.harness.search.warm.ProcessRunPool;
-import raft.harness.search.warm.ScenarioRunner;
+import raft.harness.subject.Subject;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,8 +34,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Replays the failures of earlier searches on real processes, each in the kind of time, real or
- * virtual, in which it was found.
+ * Replays kept findings and the failures of earlier searches on real processes, each in the kind of
+ * time, real or virtual, in which it was found.
  */
 final class SavedFailureReplays {
 
@@ -49,19 +50,14 @@ final class SavedFailureReplays {
 
     private final SearchOptions options;
     private final ProcessRunPool pool;
-    private final SearchStatistics statistics;
     private final SearchListener listener;
     private final List<Finding> returned = new ArrayList<>();
-    private final List<RunResult> errors = new ArrayList<>();
 
-    SavedFailureReplays(
-            SearchOptions options,
-            ProcessRunPool pool,
-            SearchStatistics statistics,
-            SearchListener listener) {
+    SavedFailureReplays(SearchOptions options, ProcessRunPool pool, SearchListener listener) {
+
         this.options = options;
         this.pool = pool;
-        this.statistics = statistics;
+
         this.listener = listener;
     }
 
@@ -70,68 +66,65 @@ final class SavedFailureReplays {
         return returned.stream().sorted(Comparator.comparing(Finding::kind)).toList();
     }
 
-    /** Returns the runs of the user's own plan that ended with an error. */
-    List<RunResult> errors() {
-        return errors;
-    }
-
     /** See {@link SearchLoop#retry}. */
     @Nullable ReplayResult retry(SavedFailure saved, Deadline share, Deadline end)
             throws IOException, InterruptedException {
-        boolean isScheduled = saved.hasEpisodes() && pool.hasVirtualTime();
-        boolean hasStaleReads =
-                returned.stream().anyMatch(one -> one.kind() == FindingKind.STALE_READ);
-        PlanPlayer player =
-                isScheduled
-                        ? new VirtualTimePlayer(
-                                pool.scheduled(),
-                                saved,
-                                saved.episodes(options.names()),
-                                options.waived())
-                        : new FastClockPlayer(
-                                pool.real(),
-                                saved,
-                                options,
-                                ROUNDS_PER_CLUSTER,
-                                share,
-                                hasStaleReads);
-        ScenarioRunner runner = isScheduled ? pool.scheduled() : pool.real();
-        ReplayBaseline baseline = ReplayBaseline.of(saved, runner.subject());
-        FixConfirmationQuota quota =
-                options.plan() != null
-                        ? FixConfirmationQuota.of(player.mode(), baseline.rate(), true)
-                                .filling(() -> !share.hasPassed())
-                        : isScheduled
-                                ? BRIEF_IN_VIRTUAL_TIME.atMost(() -> !share.hasPassed())
-                                : BRIEF_IN_REAL_TIME;
-        // In real time, a cluster ends by itself after its share.
-        Deadline last = isScheduled ? end : end.plus(RunPool.GRACE);
-        ReplayResult result =
-                new Replay(player, aimedSearch(saved, isScheduled), baseline, quota, pool, listener)
-                        .play(isScheduled ? options.virtualWidth() : 1, last);
-        if (result == null) {
-            return null;
+        boolean wantsScheduler =
+                saved.isOfTest()
+                        ? saved.wasScheduled() || options.demandsVirtualTime()
+                        : saved.hasEpisodes();
+        boolean isScheduled = wantsScheduler && pool.hasVirtualTime();
+        Subject subject = (isScheduled ? pool.scheduled() : pool.real()).subject();
+        try (SavedTestPlayer test = saved.isOfTest() ? testPlayer(saved, subject) : null) {
+            PlanPlayer player = test != null ? test : warmPlayer(saved, isScheduled, share);
+            FixConfirmationQuota quota =
+                    isScheduled
+                            ? BRIEF_IN_VIRTUAL_TIME.atMost(() -> !share.hasPassed())
+                            : BRIEF_IN_REAL_TIME;
+            // In real time, a cluster ends by itself after its share.
+            Deadline last = isScheduled ? end : end.plus(RunPool.GRACE);
+            ReplayResult result =
+                    new Replay(
+                                    player,
+                                    null,
+                                    ReplayBaseline.of(saved, subject),
+                                    quota,
+                                    pool,
+                                    listener)
+                            .play(isScheduled ? options.virtualWidth() : 1, last);
+            if (result != null) {
+                noteFindings(result);
+                result.runs().stream()
+                        .map(ReplayRun::saved)
+                        .filter(Objects::nonNull)
+                        .forEach(pool::countMessages);
+            }
+            return result;
         }
-        noteFindings(result);
-        List<RunResult> runs =
-                result.runs().stream().map(ReplayRun::saved).filter(Objects::nonNull).toList();
-        if (options.plan() == null) {
-            runs.forEach(pool::countMessages);
-        } else {
-            noteRuns(result, runs, result.evidence().occasions() + result.evidence().variants());
-        }
-        return result;
     }
 
-    /** Only the user's own plan gets more than a brief try. */
-    private @Nullable AimedSearch aimedSearch(SavedFailure saved, boolean isScheduled)
+    private SavedTestPlayer testPlayer(SavedFailure saved, Subject subject) throws IOException {
+        var replay =
+                new ReplayOptions(
+                        options.root(),
+                        options.context(),
+                        null,
+                        RequestedSettings.NOTHING.waiving(options.waived()),
+                        options.nodes(),
+                        null);
+        return new ReplayPlayers(saved, replay, new SearchListener() {}).testPlayer(subject);
+    }
+
+    private PlanPlayer warmPlayer(SavedFailure saved, boolean isScheduled, Deadline share)
             throws IOException {
-        if (options.plan() == null) {
-            return null;
+        if (isScheduled) {
+            return new VirtualTimePlayer(
+                    pool.scheduled(), saved, saved.episodes(options.names()), options.waived());
         }
-        return isScheduled
-                ? AimedSearch.inVirtualTime(pool.scheduled(), saved, options)
-                : AimedSearch.inRealTime(pool.real(), saved, options);
+        boolean hasStaleReads =
+                returned.stream().anyMatch(one -> one.kind() == FindingKind.STALE_READ);
+        return new FastClockPlayer(
+                pool.real(), saved, options, ROUNDS_PER_CLUSTER, share, hasStaleReads);
     }
 
     /** The search confirms what only fast clocks have shown. */
@@ -154,16 +147,6 @@ final class SavedFailureReplays {
             } else if (saved != null && run.shows(null)) {
                 Stream.ofNullable(Finding.of(saved)).forEach(returned::add);
             }
-        }
-    }
-
-    private void noteRuns(ReplayResult result, List<RunResult> saved, int roundCount) {
-        statistics.addReplay(
-                Math.max(roundCount, result.outcome() == Outcome.VIOLATION ? 1 : 0),
-                saved,
-                result.outcome() == Outcome.VALID);
-        if (result.outcome() == Outcome.ERROR) {
-            errors.add(saved.getFirst());
         }
     }
 }

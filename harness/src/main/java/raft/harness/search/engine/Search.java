@@ -104,13 +104,7 @@ public final class Search {
                         : WarmClusterLoop.of(subject, options, folder, listener)) {
             Duration time = duration.budget();
             Deadline budget = isCounted ? Deadline.NEVER : Deadline.after(time);
-            if (options.plan() == null) {
-                earlier.replayAll(loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)));
-            } else {
-                earlier.replayPlan(loop, Deadline.after(time));
-                // The plan has used up the budget, and what it has shown may need a confirmation.
-                budget = Deadline.after(duration.afterPlan());
-            }
+            earlier.replayAll(loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)));
 
             SearchTotals totals = loop.generate(budget);
 
@@ -139,7 +133,7 @@ public final class Search {
                             clusters,
                             loop.episodes(),
                             loop.accepted(),
-                            options.plan() != null || options.isOfTest()
+                            options.isOfTest()
                                     ? List.of()
                                     : AcceptedFinding.unused(
                                             options.kept().acceptances(),

@@ -12,7 +12,6 @@ import java.time.Duration;
 final class SearchDuration {
 
     private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
-    private static final Duration PLAN_BUDGET = Duration.ofSeconds(45);
     private static final Duration STALL_GRACE = Duration.ofSeconds(45);
     private static final Duration FINAL_READS_MIN = Duration.ofSeconds(2);
     private static final Duration SHRINKING_ROOM = Duration.ofMinutes(1);
@@ -35,13 +34,8 @@ final class SearchDuration {
 
     /** Returns the user's budget, or the usual one. */
     Duration budget() {
-        Duration usual = options.plan() == null ? USUAL_BUDGET : PLAN_BUDGET;
-        return options.budget().isZero() ? usual : options.budget();
-    }
 
-    /** Returns the time for confirming what a plan of the user has shown. */
-    Duration afterPlan() {
-        return USUAL_BUDGET;
+        return options.budget().isZero() ? USUAL_BUDGET : options.budget();
     }
 
     /**

@@ -9,8 +9,6 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.ScenarioGenerator;
-import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.episodes.EpisodeCatalogue;
@@ -23,6 +21,8 @@ import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchTotals;
+import raft.harness.search.SeedRecorder;
+import raft.harness.search.SeedScenarios;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.replay.FixConfirmationQuota;
 import raft.harness.search.replay.PlanPlayer;
@@ -41,7 +41,6 @@ import raft.harness.virtual.sim.Showed;
 import raft.harness.virtual.sim.SimRun;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -71,7 +70,7 @@ final class SeedLoop implements SearchLoop {
     private final CampaignFolder folder;
     private final SearchListener listener;
     private final NodeCode code;
-    private final ScenarioGenerator storms;
+    private final SeedScenarios scenarios;
     private final FailingSeedGroups findings;
     private final AcceptedSeeds acceptedSeeds;
     private final PlayedEpisodeTally episodes = new PlayedEpisodeTally();
@@ -102,36 +101,19 @@ final class SeedLoop implements SearchLoop {
         this.listener = listener;
         this.duration = new SearchDuration(options);
         this.code = subject.code();
-        this.storms =
-                code.program() == null && options.faults() == null
-                        ? ScenarioGenerator.ofOwnNode(
-                                parameters.workSeconds() * 1_000L, options.workload())
-                        : new ScenarioGenerator(
-                                options.allowed(SearchOptions.usualFaults(subject)),
-                                options.nodes(),
-                                parameters.workSeconds() * 1_000L,
-                                Objects.requireNonNullElse(options.workload(), Scenario.REGISTER));
-        episodes.addPossible(EpisodeCatalogue.possibleOn(storms.largest()));
-        var recorder = new SeedRecorder(subject, options);
+        this.scenarios = new SeedScenarios(subject, options);
+        episodes.addPossible(EpisodeCatalogue.possibleOn(scenarios.storms().largest()));
+        var recorder = new SeedRecorder(subject, options.root(), options.context().inSearch());
         this.findings = new FailingSeedGroups(subject, code, options, folder, recorder, listener);
         this.acceptedSeeds = new AcceptedSeeds(subject, code, options, folder, recorder, listener);
         String difference =
                 subject instanceof Programs bin
-                        ? bin.runs().difference(scenario(options.firstSeed()))
+                        ? bin.runs().difference(scenarios.of(options.firstSeed()))
                         : "";
         if (!difference.isEmpty()) {
             listener.tell("a seed does not repeat the run: " + difference);
         }
         this.startNanos = System.nanoTime();
-    }
-
-    private Scenario scenario(long seed) {
-        if (options.faults() != null) {
-            return storms.onlyFaults(seed);
-        }
-        return code.program() == null
-                ? Scenario.ofSeed(seed, storms.runMillis(), options.workload())
-                : storms.scenario(seed);
     }
 
     @Override
@@ -219,9 +201,9 @@ final class SeedLoop implements SearchLoop {
             }
             long seed = options.seed(number);
             if (!returned.contains(seed)) {
-                Scenario scenario = scenario(seed);
+                Scenario scenario = scenarios.of(seed);
                 SimRun.Result result = run(scenario);
-                noteEpisodes(storms.tour(seed), result);
+                noteEpisodes(scenarios.storms().tour(seed), result);
                 note(seed, scenario, result);
             }
         }
@@ -305,20 +287,11 @@ final class SeedLoop implements SearchLoop {
         }
         listener.print("seed " + seed + ": " + signature.words());
         boolean needsFile = options.faults() != null || returned.contains(seed);
-        List<String> words = new ArrayList<>(List.of(Seed.here(seed).toString()));
-        ShellWords.add(
-                words,
-                "--time-limit",
-                parameters.workSeconds() == SearchOptions.FULL_SECONDS
-                        ? null
-                        : parameters.workSeconds() + "s");
-        ShellWords.add(words, "--workload", options.workload());
-        ShellWords.add(words, "--nodes", options.nodes() == 0 ? null : options.nodes());
         String run =
-                (needsFile
-                                ? ShortPath.argument(folder.wholeScenario(seed))
-                                : ShellWords.line(words))
-                        + parameters.nodes().words();
+                needsFile
+                        ? ShortPath.argument(folder.wholeScenario(seed))
+                                + parameters.nodes().words()
+                        : parameters.seedArguments(seed, options.nodes());
         var failure =
                 new CampaignFolder.Failure(
                         seed,
@@ -326,7 +299,7 @@ final class SeedLoop implements SearchLoop {
                         result.judgment().rule().name(),
                         result.judgment().words(),
                         Long.toHexString(result.digest()),
-                        ShellWords.lab("sim replay ") + run,
+                        ShellWords.lab("replay ") + run,
                         ShellWords.lab("shell -c ")
                                 + ShellWords.doubleQuoted("load " + run + "; goto violation; why"),
                         Simulation.name(),

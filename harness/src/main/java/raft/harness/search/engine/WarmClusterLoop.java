@@ -154,7 +154,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         this.statistics = new SearchStatistics(agenda);
 
         this.triage = new Triage(options, pool, listener, statistics::seconds);
-        this.savedFailureReplays = new SavedFailureReplays(options, pool, statistics, listener);
+        this.savedFailureReplays = new SavedFailureReplays(options, pool, listener);
         this.supportedStoreFeatures = new SupportedStoreFeatures(options, listener::tell);
         this.time = new TimeModeSelector(options, pool, rota, supportedStoreFeatures, listener);
     }
@@ -168,12 +168,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     @Override
     public SearchTotals generate(Deadline end) throws IOException, InterruptedException {
         budget =
-                options.hasLimit() || options.plan() != null
+                options.hasLimit()
                         ? SearchBudget.fixed(end)
                         : SearchBudget.elastic(end, EpisodeSelector.SIMPLE_CASE_COUNT);
         hasAcceptances = !options.kept().acceptances().isEmpty();
-        savedFailureReplays.errors().stream().limit(FAILURES_MAX).forEach(failures::add);
-        failuresInARow = statistics.hasCompleteStorm() ? 0 : failures.size();
+
         for (Finding one : savedFailureReplays.returned()) {
             triage.saw(one, confirmationEnd());
         }
@@ -217,7 +216,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     }
 
     private void chooseTime() throws IOException, InterruptedException {
-        if (options.plan() != null || !goesOn()) {
+        if (!goesOn()) {
             return;
         }
         long sinceNanos = System.nanoTime();
@@ -291,8 +290,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
     @Override
     public boolean mayStart() {
-        return options.plan() == null
-                && agenda.hasNextStorm()
+        return agenda.hasNextStorm()
                 && budget().secondsLeft()
                         > time.policy().startsPerCluster(running()) * pool.startSeconds();
     }

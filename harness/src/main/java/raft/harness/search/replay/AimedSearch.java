@@ -71,7 +71,7 @@ public final class AimedSearch implements AutoCloseable {
     /**
      * @param saved it has failed, and {@link SavedFailure#hasEpisodes}
      */
-    public static AimedSearch inVirtualTime(
+    static AimedSearch inVirtualTime(
             ScenarioRunner runner, SavedFailure saved, SearchOptions options) throws IOException {
         return new AimedSearch(runner, saved, saved.episodes(options.names()).scenarios(), options);
     }
@@ -79,7 +79,7 @@ public final class AimedSearch implements AutoCloseable {
     /**
      * @param saved from {@link SavedFailure#ofFindingPlan}
      */
-    public static AimedSearch inRealTime(
+    static AimedSearch inRealTime(
             ScenarioRunner runner, SavedFailure saved, SearchOptions options) {
         Scenario whole = saved.scenario();
         Scenario usual =
@@ -159,7 +159,6 @@ public final class AimedSearch implements AutoCloseable {
                         : feeder.names.withOrigin(seen).origin().after(origin));
     }
 
-    /** A search does not close it, because it goes on with the same runner. */
     @Override
     public void close() {
         runner.cleanUp();

@@ -54,7 +54,7 @@ public record DebugReplay(@Nullable String node, @Nullable Duration at, Terminal
         Subject subject = source.wasScheduled() ? given.inVirtualTime(listener::tell) : given;
         subject.requireDebuggable();
         var replayLauncher = new ReplayLauncher(source, options, new SearchListener() {});
-        List<String> members = replayLauncher.members(subject);
+        List<String> members = new ReplayPlayers(source, options, listener).members(subject);
         if (node != null && !members.contains(node)) {
             throw new IllegalArgumentException(
                     "this run has no node %s; choose one of %s"

@@ -71,7 +71,7 @@ final class InMemoryPlayer implements PlanPlayer {
     }
 
     /** Returns null unless a run has passed while the rule of the saved failure was off. */
-    static @Nullable Gate failedGate(Showed saved, SimRun.Result run) {
+    private static @Nullable Gate failedGate(Showed saved, SimRun.Result run) {
         FindingSignature finding = saved.finding();
         return finding == null || run.judgment().outcome() != Outcome.VALID
                 ? null

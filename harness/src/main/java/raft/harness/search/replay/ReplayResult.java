@@ -67,7 +67,7 @@ public final class ReplayResult {
     }
 
     public Kind kind() {
-        if (baseline.hasFailed() && shown() != null) {
+        if ((baseline.hasFailed() || baseline.source().isUntried()) && shown() != null) {
             return Kind.CAME_BACK;
         }
         if (showsFix()) {

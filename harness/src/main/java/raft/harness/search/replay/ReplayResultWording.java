@@ -75,6 +75,9 @@ public record ReplayResultWording(ReplayResult result) {
     }
 
     private String cameBack(ReplayRun shown) {
+        if (result.baseline.source().isUntried()) {
+            return "this run has a violation";
+        }
         String although = result.baseline.change().isCertain() ? ", although " + change() : "";
         if (shown.variation().isExact() && result.likeness == ReplayBaseline.Likeness.SAME) {
             return "in exactly the original run" + although;
@@ -86,6 +89,9 @@ public record ReplayResultWording(ReplayResult result) {
     }
 
     private String whyNotShown() {
+        if (result.baseline.source().isUntried()) {
+            return "one run without a saved finding shows no fix";
+        }
         if (!result.baseline.hasFailed()) {
             return result.outcome() == Outcome.VIOLATION
                     ? "the original had no finding, but this replay has one"
@@ -166,7 +172,7 @@ public record ReplayResultWording(ReplayResult result) {
         }
         return result.mode().runsInMemory()
                 ? "the program is not deterministic, or a file outside the project has changed;"
-                        + " 'sim replay --check' tells which."
+                        + " 'raft replay --check' tells which."
                 : "a file outside the project is different, or the program reads something that the"
                         + " scheduler does not control; see docs/virtual-time.md.";
     }

@@ -24,12 +24,13 @@ import raft.harness.support.files.FileTools;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
 /** Plays a saved test with its own settings. Each run is saved. */
-final class SavedTestPlayer implements PlanPlayer {
+public final class SavedTestPlayer implements PlanPlayer {
 
     private final Subject subject;
     private final SavedFailure source;
@@ -65,11 +66,42 @@ final class SavedTestPlayer implements PlanPlayer {
     @Override
     public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException {
+        Settings varied = settings(variation);
+        RunResult saved = play(varied, variation, handle);
+        return saved == null
+                ? null
+                : ReplayRun.of(
+                        variation,
+                        saved,
+                        saved.outcome() == Outcome.VALID
+                                && (varied.asked().availability() != null
+                                        || !source.brokeAvailability()));
+    }
+
+    /**
+     * Plays the test with a part of its faults, and for a shorter time.
+     *
+     * @param seedOffset what to add to the test's seed
+     * @return null if the run was aborted
+     */
+    public @Nullable RunResult playPart(
+            FaultPlan part, Duration time, int seedOffset, RunHandle handle)
+            throws IOException, InterruptedException {
+        Settings shorter =
+                Settings.of(
+                        settings.asked().withPlan(part, null).withTime(time),
+                        subject.policy(),
+                        settings.members(),
+                        settings.seed() + seedOffset);
+        return play(shorter, new RunVariation(RunVariation.Kind.OTHER_PLAN, 1), handle);
+    }
+
+    private @Nullable RunResult play(Settings varied, RunVariation variation, RunHandle handle)
+            throws IOException, InterruptedException {
         Subject nodes =
                 variation.kind() == RunVariation.Kind.RESTORED
                         ? subject.inEnvironment(Objects.requireNonNull(source.environment()))
                         : subject;
-        Settings varied = settings(variation);
         List<String> members = settings.members();
         SimOptions simulation =
                 scenarios == null
@@ -108,13 +140,7 @@ final class SavedTestPlayer implements PlanPlayer {
             FileTools.deleteTree(Path.of(results.run()));
             return null;
         }
-        RunResult saved =
-                RunResult.ofTest(run.played(results), varied.asked().waived(), results, mode());
-        return ReplayRun.of(
-                variation,
-                saved,
-                saved.outcome() == Outcome.VALID
-                        && (varied.asked().availability() != null || !source.brokeAvailability()));
+        return RunResult.ofTest(run.played(results), varied.asked().waived(), results, mode());
     }
 
     private Settings settings(RunVariation variation) {

@@ -67,6 +67,9 @@ final class ShrinkingOracle implements Shrinker.Oracle {
 
     private int runCount;
 
+    /** Plays the candidates; null if warm clusters do. */
+    private @Nullable ShorterTests tests;
+
     /**
      * @param width how many fast clusters the machine can run at a time
      */
@@ -96,14 +99,33 @@ final class ShrinkingOracle implements Shrinker.Oracle {
      * @param hasBudget whether the user has limited the time, so that the count must end with it
      */
     Finding smallest(boolean hasBudget) throws IOException, InterruptedException {
-        if (!smallest.faults().isEmpty() && firstFailing(List.of(FaultPlan.NONE)) < 0) {
-            var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
-        }
+        reduce();
         if (original.run().mode().repeatsExactly()) {
             tryUsualWorkload();
             confirmStall();
             return smallestInVirtualTime(hasBudget);
         }
+        return mostFrequent();
+    }
+
+    /** Like {@link #smallest}, for the finding of a test. */
+    Finding smallestTest(ShorterTests shorter) throws IOException, InterruptedException {
+        tests = shorter;
+        reduce();
+        return mostFrequent();
+    }
+
+    private void reduce() {
+        if (!smallest.faults().isEmpty() && firstFailing(List.of(FaultPlan.NONE)) < 0) {
+            var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
+        }
+    }
+
+    /**
+     * Counts the failures of one round of the smallest plan, and of several rounds if those are
+     * rare.
+     */
+    private Finding mostFrequent() throws IOException, InterruptedException {
         Finding once = counted(1);
         int rounds = PlanParts.rounds(smallest);
         Finding more =
@@ -272,9 +294,8 @@ final class ShrinkingOracle implements Shrinker.Oracle {
             if (jobs.size() < plans.size() && jobs.size() - ended.size() < width.getAsInt()) {
                 int index = jobs.size();
                 jobs.add(
-                        pool.replay(
-                                scenario(plans.get(index)),
-                                original,
+                        start(
+                                plans.get(index),
                                 run ->
                                         ended.add(
                                                 new Attempt(
@@ -295,6 +316,12 @@ final class ShrinkingOracle implements Shrinker.Oracle {
         runCount += inTime.size();
         pool.abortAll();
         return inTime;
+    }
+
+    private RunPool.Job start(FaultPlan plan, RunPool.Receiver receiver) {
+        return tests == null
+                ? pool.replay(scenario(plan), original, receiver)
+                : pool.start(tests.work(plan), receiver);
     }
 
     @Override

@@ -343,12 +343,16 @@ public final class Triage {
         return options.shrinking() == null ? SHRINK_SECONDS : options.shrinking().toSeconds();
     }
 
-    /** A finding with a count was shrunk by an earlier search. */
+    /**
+     * A finding with a count was shrunk by an earlier search, and that of a test when it was kept.
+     */
     private Finding smallest(Finding sure, Room room) throws IOException, InterruptedException {
         boolean repeats = sure.run().mode().repeatsExactly();
+        if (sure.run().isOfTest()) {
+            return sure;
+        }
         boolean isReplayed =
                 repeats
-                        && options.plan() == null
                         && sure.runCount() == 0
                         && (options.shrinks()
                                 || sure.run().cost().seconds() < CHEAP_REPLAY_SECONDS);
@@ -408,6 +412,7 @@ public final class Triage {
         if (sure.run().mode().repeatsExactly()
                 && options.shrinks()
                 && sure.runCount() == 0
+                && !sure.run().isOfTest()
                 && best.isFirstOfRun()) {
             long limit =
                     Math.min(

@@ -199,7 +199,8 @@ public final class ProcessRunner implements VirtualTimeRunner {
                         warm.clock.topSpeed(),
                         warm.trueFromFault(),
                         handle.isAborted(),
-                        warm.cost());
+                        warm.cost(),
+                        /* isOfTest= */ false);
             }
         } catch (IOException | InterruptedException e) {
             if (warm.hasBegun() || !handle.isFinishing()) {

@@ -55,7 +55,8 @@ public enum FileFormat {
     FINDING_LINES(1),
     KEPT_FINDING(1),
     OUTLINE_POSITION(2),
-    TRIAL_LINES(1);
+    TRIAL_LINES(1),
+    SHRUNK_LINES(1);
 
     public static final String FIELD = "schema";
 

@@ -31,7 +31,7 @@ public final class Divergence {
                 + (isProgram
                         ? "the program or the saved file has changed, or the program is not"
                                 + " deterministic, so undo the change, or look for the cause with"
-                                + " 'sim replay --check'."
+                                + " 'raft replay --check'."
                         : "the node's code or the saved file has changed, so undo the change, or"
                                 + " search again with 'raft search'.");
     }
@@ -55,6 +55,6 @@ public final class Divergence {
                 + "it differs by event #"
                 + event
                 + ", because the nodes or the lab are not deterministic; look for the cause with"
-                + " 'sim replay --check'.";
+                + " 'raft replay --check'.";
     }
 }

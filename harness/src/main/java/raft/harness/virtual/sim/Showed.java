@@ -37,6 +37,11 @@ public record Showed(
     /** For a scenario that has not run yet. */
     public static final Showed NOTHING = new Showed("", "", "", null, null, null, null);
 
+    /** Returns the record of a test case that this simulation has planned for these nodes. */
+    public static Showed notYet(NodeImplementation nodes) {
+        return new Showed(Simulation.name(), "", "", null, nodes, null, null);
+    }
+
     /** Returns the result of a run of this simulation. */
     public static Showed of(SimRun.Result result, NodeImplementation nodes) {
         return new Showed(
@@ -95,7 +100,7 @@ public record Showed(
 
     /** Returns null unless the run broke a known rule. */
     public @Nullable FindingSignature finding() {
-        if (!Outcome.VIOLATION.label().equals(verdict) || rule.isEmpty()) {
+        if (!hasFailed() || rule.isEmpty()) {
             return null;
         }
         return signature != null ? signature : FindingSignature.ofRule(rule, null);
@@ -108,7 +113,11 @@ public record Showed(
 
     /** Returns whether a replay can pass although the bug is still there. */
     public boolean isFailureElsewhere() {
-        return Outcome.VIOLATION.label().equals(verdict) && !isRepeatable();
+        return hasFailed() && !isRepeatable();
+    }
+
+    public boolean hasFailed() {
+        return Outcome.VIOLATION.label().equals(verdict);
     }
 
     /** Says that a replay passed although {@link #isFailureElsewhere}. */

@@ -149,12 +149,15 @@ final class MistakesBench implements Callable<Integer> {
             Path program = mistake.write(folder, realTime);
             Path store = folder.resolve("histories");
             Path scenario = folder.resolve(ScenarioFile.NAME);
-            String rule = realTime ? test(program, store) : search(program, scenario);
+            String rule =
+                    realTime
+                            ? brokenRule(store, "test", "--bin", program.toString())
+                            : search(program, scenario);
             double seconds = (System.nanoTime() - start) / 1e9;
             if (realTime || rule.isEmpty() || mistake.isHarmless()) {
                 return new Found(mistake, rule, seconds, null);
             }
-            var _ = test(program, store, "--replay", scenario.toString());
+            var _ = brokenRule(store, "replay", scenario.toString(), "--bin", program.toString());
             return new Found(
                     mistake, rule, seconds, Blame.of(mistake, program, store.resolve("latest")));
         } finally {
@@ -185,20 +188,11 @@ final class MistakesBench implements Callable<Integer> {
         return first.rule() + ", seed " + first.seed();
     }
 
-    private static String test(Path program, Path store, String... more)
+    private static String brokenRule(Path store, String... words)
             throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                Home.folder().resolve("raft").toString(),
-                                "test",
-                                "--bin",
-                                program.toString(),
-                                "--output",
-                                "json",
-                                "--store",
-                                store.toString()));
-        command.addAll(List.of(more));
+        List<String> command = new ArrayList<>(List.of(Home.folder().resolve("raft").toString()));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--output", "json", "--store", store.toString()));
         Process test =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         JsonNode results = JsonMapper.shared().readTree(test.getInputStream().readAllBytes());

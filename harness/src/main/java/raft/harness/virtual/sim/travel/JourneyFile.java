@@ -38,7 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Reads and writes a {@link Journey} as a file that users can share. {@code ./raft sim replay FILE}
+ * Reads and writes a {@link Journey} as a file that users can share. {@code ./raft replay FILE}
  * replays it.
  */
 public final class JourneyFile {

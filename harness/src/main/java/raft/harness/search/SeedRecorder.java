@@ -1,4 +1,4 @@
-package raft.harness.search.engine;
+package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +9,6 @@ import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.episodes.FindingOrigin;
-import raft.harness.search.Finding;
-import raft.harness.search.ReplayMetadataSaver;
-import raft.harness.search.RunResult;
-import raft.harness.search.SearchOptions;
-import raft.harness.search.SubjectRun;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -23,10 +18,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** Turns a failed seed of a search in memory into a saved run, with a report and a diagnosis. */
-record SeedRecorder(Subject subject, SearchOptions options) {
+/** Turns a failed run in memory into a saved run, with a report and a diagnosis. */
+public record SeedRecorder(Subject subject, Path root, SubjectRun.Context context) {
     /** Runs a scenario as a test does. Returns null if that run does not show the finding. */
-    @Nullable Finding record(Path file, FindingSignature signature)
+    public @Nullable Finding record(Path file, FindingSignature signature)
             throws IOException, InterruptedException {
         Scenario scenario = ScenarioFile.read(file);
         List<String> members = Scenario.members(scenario.options());
@@ -36,18 +31,9 @@ record SeedRecorder(Subject subject, SearchOptions options) {
                         subject.policy(),
                         members,
                         scenario.options().seed());
-        var run =
-                SubjectRun.planned(
-                        subject,
-                        settings,
-                        scenario.options(),
-                        file,
-                        options.isOfTest() ? options.context() : options.context().inSearch());
+        var run = SubjectRun.planned(subject, settings, scenario.options(), file, context);
         Results results =
-                run.run(
-                        subject.policy(),
-                        subject::start,
-                        new SubjectRun.Supervision(options.root()));
+                run.run(subject.policy(), subject::start, new SubjectRun.Supervision(root));
         RunResult result = RunResult.ofTest(scenario, Set.of(), results, subject.mode());
         if (signature.isAmong(results.signatures())) {
             ReplayMetadataSaver.keep(

@@ -1,0 +1,75 @@
+package raft.harness.search.triage;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.search.Finding;
+import raft.harness.search.RunPool;
+import raft.harness.search.replay.SavedTestPlayer;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Plays a failed test again with a part of its faults, and only for as long as these need. A plan
+ * gets the test's own seed first, and another seed each further time.
+ */
+final class ShorterTests {
+    /** Clients need this long to see the harm that the last fault has done. */
+    private static final long TAIL_MILLIS_MIN = 3_000;
+
+    private final SavedTestPlayer player;
+    private final List<PlannedFault> original;
+    private final Duration originalTime;
+    private final long tailMillis;
+    private final Multiset<FaultPlan> played = HashMultiset.create();
+
+    ShorterTests(SavedTestPlayer player, Finding finding) throws IOException {
+        this.player = player;
+        this.original = finding.scenario().plan().faults();
+        this.originalTime = Duration.ofNanos(finding.run().scenario().runNanos());
+        long failedMillis = (long) (1e3 * finding.run().results().seconds());
+        this.tailMillis = TAIL_MILLIS_MIN + Math.max(0, failedMillis - endMillis(original));
+    }
+
+    RunPool.Work work(FaultPlan part) {
+        int seedOffset = played.add(part, 1);
+        if (part.isPaced() || part.isStorm()) {
+            // Its faults wait for each other, so their times say nothing about its length.
+            return handle -> player.playPart(part, originalTime, seedOffset, handle);
+        }
+        FaultPlan early = withoutGaps(part, original);
+        Duration time =
+                Comparators.min(
+                        originalTime, Duration.ofMillis(endMillis(early.faults()) + tailMillis));
+        return handle -> player.playPart(early, time, seedOffset, handle);
+    }
+
+    /**
+     * Removes the time of the faults that are left out. Each kept fault keeps the pause before it.
+     */
+    static FaultPlan withoutGaps(FaultPlan part, List<PlannedFault> whole) {
+        List<PlannedFault> moved = new ArrayList<>();
+        long savedMillis = 0;
+        for (PlannedFault fault : part.faults()) {
+            long keptEnd = endMillis(before(fault, part.faults()));
+            long wholeEnd = Math.min(fault.startMillis(), endMillis(before(fault, whole)));
+            savedMillis += Math.max(0, wholeEnd - keptEnd);
+            moved.add(fault.at(fault.startMillis() - savedMillis, fault.endMillis() - savedMillis));
+        }
+        return part.with(moved);
+    }
+
+    private static List<PlannedFault> before(PlannedFault fault, List<PlannedFault> faults) {
+        return faults.stream().filter(other -> other.startMillis() < fault.startMillis()).toList();
+    }
+
+    private static long endMillis(List<PlannedFault> faults) {
+        return faults.stream().mapToLong(PlannedFault::endMillis).max().orElse(0);
+    }
+}
