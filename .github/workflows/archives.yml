@@ -34,7 +34,7 @@ jobs:
           ./raft test --cluster ${{ matrix.cluster }}
           ./raft test --bin examples/raft.py --time-limit 10s
           ./raft test --bin examples/store.py --nodes 1 --faults pause --time-limit 10s
-          ./raft sim run --count 20
+          ./raft search --count 20
       - name: Check that no program outlives the lab
         if: runner.os == 'macOS'
         run: ./raft dev test MacOsTest

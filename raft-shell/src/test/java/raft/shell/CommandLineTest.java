@@ -59,7 +59,7 @@ final class CommandLineTest {
                 "check --output xml f | expected one of [TEXT, JSON]",
                 "check /nowhere.jsonl | no file or run has this name",
                 "tset | Did you mean test?",
-                "sim run --from 5 | Did you mean --seed?",
+                "search --from 5 | Did you mean --seed?",
                 "partition leader | '''partition'' works inside the shell: run ''raft shell'''",
                 "set x 1 | Did you mean put? It works inside the shell",
                 "history | a command is missing",

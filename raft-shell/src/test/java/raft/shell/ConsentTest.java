@@ -7,8 +7,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.support.files.ShellWords;
-
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -18,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The saved run of a stranger starts no program without the user's consent. */
 final class ConsentTest {
@@ -67,8 +64,8 @@ final class ConsentTest {
         edit(run.resolve("test.json"), tree -> tree.put("bin", program).remove("plantedBug"));
         edit(scenario, tree -> tree.withObject("/showed").putObject("nodes").put("bin", program));
 
-        assertRefused("sim", "replay", scenario.toString());
-        assertRefused("sim", "shrink", scenario.toString());
+        assertRefused("replay", scenario.toString());
+        assertRefused("shrink", scenario.toString());
         assertRefused("why", scenario.toString());
         assertRefused("shell", "-c", "load " + run);
 
@@ -79,33 +76,29 @@ final class ConsentTest {
 
         for (List<String> command :
                 List.of(
-                        List.of("sim", "replay", scenario.toString(), "--trust"),
+                        List.of(
+                                "replay",
+                                scenario.toString(),
+                                "--trust",
+                                "--store",
+                                commands.root().toString()),
                         List.of("why", scenario.toString(), "--trust"))) {
             var _ = run(command.toArray(String[]::new));
             assertThat(Files.deleteIfExists(mark)).as("%s", command).isTrue();
         }
-        assertRefused("sim", "replay", scenario.toString());
+        assertRefused("replay", scenario.toString());
     }
 
     @Test
-    void searchCanNameOnlyAReplay() throws IOException {
+    void theCommandThatASearchHasSavedNeverRuns() throws IOException {
         Path search = Files.createDirectories(folder.resolve("search"));
-        Path failures = search.resolve("failures.jsonl");
-        Files.writeString(
-                failures, "{\"seed\": 1, \"rule\": \"\", \"what\": \"\", \"digest\": \"0\"}");
-        String bin = " --bin " + ShellWords.quoted(program);
-        edit(failures, tree -> tree.put("explain", "x").put("repeat", "raft sim replay 1" + bin));
-        assertRefused("why", search.toString());
+        Path first = Releases.in(Releases.FOLDER.resolve("0.1.0/store/sim-seeds")).getFirst();
+        Path failures =
+                Files.copy(first.resolve("failures.jsonl"), search.resolve("failures.jsonl"));
+        Path record = Files.copy(first.resolve("campaign.json"), search.resolve("campaign.json"));
+        edit(failures, tree -> tree.put("repeat", "raft replay 1 --trust --bin '" + program + "'"));
+        edit(record, tree -> tree.put("program", program).remove("plant"));
 
-        for (String line :
-                Stream.of("test", "sim run", "sim replay 1 --trust")
-                        .map(command -> "raft " + command + bin)
-                        .toList()) {
-            edit(failures, tree -> tree.put("repeat", line));
-            Commands.Ended why = commands.run("why", search.toString());
-            assertThat(why.status()).as("%s", why).isEqualTo(254);
-            assertThat(why.err()).contains("does not repeat a run");
-            assertThat(mark).doesNotExist();
-        }
+        assertRefused("why", search.toString());
     }
 }

@@ -46,7 +46,7 @@ final class CoverageKeptTest {
     @Test
     void campaignPrintsAndSavesTheTotalCoverage() throws IOException {
         Commands.Ended ended =
-                new Commands(root).run("sim", "run", "--count", "2", "--time-limit", "5");
+                new Commands(root).run("search", "--count", "2", "--time-limit", "5");
         assertThat(ended.status()).as(ended.out()).isZero();
         JsonNode kept = kept();
         check(kept);

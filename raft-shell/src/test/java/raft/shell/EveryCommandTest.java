@@ -101,7 +101,7 @@ final class EveryCommandTest {
                         "test --cluster sim --seed 7 --time-limit 2s --faults none --store HERE;"
                                 + " replay --store HERE",
                         "search --count 1 --time-limit 5s --store HERE",
-                        "sim run --count 1 --time-limit 5s --store HERE",
+                        "search --count 1 --time-limit 5s --store HERE",
                         "check",
                         "report",
                         "history list",

@@ -50,7 +50,7 @@ final class FractionsTest {
                 Files.readString(Releases.FOLDER.resolve("51923053/scenario-L1.json"))
                         .replaceFirst("\"concurrency\" *: *\\d+", "$0.5");
 
-        assertThat(errorOutput(scenario, "sim replay"))
+        assertThat(errorOutput(scenario, "replay"))
                 .containsOnlyOnce("write a whole number")
                 .contains("the field concurrency is");
     }

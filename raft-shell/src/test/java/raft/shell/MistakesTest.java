@@ -193,7 +193,7 @@ final class MistakesTest {
         CampaignFolder.Found found = CampaignFolder.newestFailure(root);
 
         Path scenario = found.folder().resolve("whole-" + found.failure().seed() + ".json");
-        Commands.Ended test = commands.run("test", "--bin", bin, "--replay", scenario.toString());
+        Commands.Ended test = commands.run("replay", scenario.toString(), "--bin", bin);
         Diagnosis diagnosis = DiagnosedRun.of(root.resolve("latest")).diagnosis();
         new NodeJournals(root.resolve("latest"), true).check(diagnosis);
         assertThat(new DiagnosisView(diagnosis, 80).firstScreen())

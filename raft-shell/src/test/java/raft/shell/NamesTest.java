@@ -36,7 +36,7 @@ final class NamesTest {
 
         Commands.Ended search =
                 new Commands(folder.resolve("runs"))
-                        .run("sim", "run", "--bin", bin, "--count", String.valueOf(count));
+                        .run("search", "--bin", bin, "--count", String.valueOf(count));
 
         assertThat(search.status()).as("%s", search).isEqualTo(status);
         assertThat(search.out()).contains(words);

@@ -76,7 +76,7 @@ final class NightlyExamplesTest {
 
     @Test
     void kubernetesRunsEachShardOnce() {
-        String command = "sim run --count 1000 --shards 10 --on kubernetes --dry-run";
+        String command = "search --count 1000 --shards 10 --on kubernetes --dry-run";
         JsonNode job = yaml(printed(command)).path("spec");
         assertThat(job.path("completions").asInt()).isEqualTo(10);
         List<String> arguments =

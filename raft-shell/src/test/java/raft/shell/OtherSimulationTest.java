@@ -5,140 +5,79 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Simulation;
 import raft.harness.search.CampaignFolder;
-import raft.shell.live.Session;
 import raft.testing.NeedsPrograms;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** A command that another version of the simulation printed never calls a failure fixed. */
 @Tag("slow")
 final class OtherSimulationTest {
     private static final String OTHER = "0000abcd";
-    private static final String CAVEAT = "does not show that a failure is fixed";
 
     @TempDir Path folder;
 
-    private final StringWriter out = new StringWriter();
-
     @Test
     @NeedsPrograms("python3")
-    void seedOfAnOldSearchMeansItsSavedScenario() throws IOException {
+    void anOldSearchIsExplainedWithItsTestCaseAndItsProgram() throws IOException {
         Path files = Releases.copy(Releases.FOLDER.resolve("51923053"), folder);
         Path search = Releases.in(files.resolve("store/sim-seeds")).getFirst();
         String bin = "python3 " + files.resolve("careless.py.txt");
-        replace(search.resolve("campaign.json"), "./careless.py", bin);
+        Path record = search.resolve("campaign.json");
+        Files.writeString(record, Files.readString(record).replace("./careless.py", bin));
 
-        assertThat(run("why --trust " + search)).as("%s", out).isOne();
-        assertThat(out.toString()).contains("seed-1.json --bin", "voted for", "First wrong step");
+        Commands.Ended why = run("why --trust " + search);
 
-        shell(files.resolve("store"), "load 1 --time-limit 5s --bin '" + bin + "'");
-        assertThat(out.toString())
-                .containsIgnoringWhitespaces(
-                        "its saved test case is used", "of 23 scheduled faults")
-                .contains("violation:");
+        assertThat(why.status()).as("%s", why).isOne();
+        assertThat(why.out()).contains("seed-1.json --bin", "voted for", "First wrong step");
+        assertThat(run("replay --trust " + search).out()).contains("CAME BACK");
     }
 
     @Test
-    void searchSavesWhatALaterVersionNeeds() throws IOException {
-        run("sim run --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);
-        assertThat(CampaignFolder.newestFailure(folder).failure().repeat())
-                .contains("sim replay 1@" + Simulation.name());
-        assertThat(CampaignFolder.newestFailure(folder).failure().explain())
-                .contains("load 1@" + Simulation.name());
-        ageStore();
+    void theCommandsOfASearchNameTheVersionOfTheirSeed() throws IOException {
+        run("search --count 1 --time-limit 5 --bug C6 --no-shrink");
 
-        shell(folder, "load 1@" + OTHER + " --time-limit 5s --bug C6");
-
-        assertThat(out.toString()).containsIgnoringWhitespaces("whole-1.json", "violation:");
+        CampaignFolder.Failure failure = CampaignFolder.newestFailure(folder).failure();
+        assertThat(failure.explain()).contains("load 1@" + Simulation.name());
+        assertThat(failure.repeat()).startsWith("./raft replay 1@" + Simulation.name());
+        assertThat(run(failure.repeat().substring("./raft ".length())).status()).isOne();
     }
 
     @Test
-    void bareSeedThatPassesHasACaveat() {
-        assertThat(run("sim replay 1@" + Simulation.name() + " --time-limit 1s")).isZero();
-        assertThat(out.toString()).doesNotContain(CAVEAT);
+    void aSeedThatPassesShowsNoFix() {
+        Commands.Ended replay = run("replay 1 --time-limit 1s");
 
-        assertThat(run("sim replay 1 --time-limit 1s")).isZero();
-        assertThat(out.toString()).contains(CAVEAT);
+        assertThat(replay.status()).isZero();
+        assertThat(replay.out()).contains("NOT SHOWN", "shows no fix");
     }
 
-    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "replay 1@" + OTHER,
+                "shrink 1@" + OTHER,
+                "test --cluster sim --nodes 3 --faults none --time-limit 3s --seed 1@" + OTHER
+            })
+    void aSeedOfAnotherVersionEndsAsUnknown(String line) {
+        Commands.Ended ended = run(line);
+
+        assertThat(ended.status()).as("%s", ended).isEqualTo(2);
+        assertThat(ended.err()).contains("another version of the simulator");
+    }
+
     @Test
-    void seedOfAnotherSimulationThatPassesIsUnknown() {
-        assertThat(run("sim replay 1@" + OTHER + " --time-limit 1s")).isEqualTo(2);
-        assertThat(out.toString()).contains("UNKNOWN", "may give other faults");
+    void theShellDoesNotLoadSuchASeed() {
+        assertThat(new Commands(folder).run("shell", "-c", "load 1@" + OTHER).status())
+                .isEqualTo(2);
     }
 
-    @Test
-    void commandThatRepeatsATestNamesItsSimulation() throws IOException {
-        run(
-                "test --cluster sim --nodes 3 --seed 5 --faults none --time-limit 3s -o json"
-                        + " --store "
-                        + folder);
-        JsonNode results = JsonMapper.shared().readTree(out.toString().lines().toList().getLast());
-        String repeat =
-                new SavedRun(Path.of(results.path("run").asString()))
-                                .test()
-                                .path("repeat")
-                                .asString()
-                                .substring("./raft ".length())
-                        + " --store "
-                        + folder;
-        String bare = repeat.replace("@" + Simulation.name(), "");
-
-        assertThat(run(repeat)).as("%s", out).isZero();
-        assertThat(run(repeat.replace(Simulation.name(), OTHER))).as("%s", out).isEqualTo(2);
-        assertThat(run(bare)).isZero();
-        assertThat(out.toString()).contains(CAVEAT);
-
-        ageStore();
-        replace(
-                Path.of(results.path("run").asString(), "scenario.json"),
-                "\"valid\"",
-                "\"violation\"");
-        for (Path run : Releases.in(folder.resolve("register"))) {
-            if (!run.endsWith(Path.of(results.path("run").asString()).getFileName())) {
-                Files.delete(run.resolve("scenario.json"));
-            }
-        }
-        assertThat(run(bare)).as("%s", out).isEqualTo(2);
-        assertThat(out.toString()).containsPattern("sim replay \\S+scenario.json");
-    }
-
-    /** Makes the saved files look like those of another simulation. */
-    private void ageStore() throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path file : all.filter(one -> one.toString().matches(".*\\.jsonl?")).toList()) {
-                replace(file, Simulation.name(), OTHER);
-            }
-        }
-    }
-
-    private static void replace(Path file, String old, String now) throws IOException {
-        Files.writeString(file, Files.readString(file).replace(old, now));
-    }
-
-    private int run(String line) {
-        out.getBuffer().setLength(0);
-        return Commands.execute(out, out, line.split(" ", -1));
-    }
-
-    private void shell(Path store, String line) {
-        out.getBuffer().setLength(0);
-        try (Session session = new Session(store, _ -> {})) {
-            PrintWriter both = new PrintWriter(out, true);
-            assertThat(Verbs.engine(session, both, both).line(line)).as("%s", out).isZero();
-        }
+    private Commands.Ended run(String line) {
+        return new Commands(folder).run(line.split(" ", -1));
     }
 }

@@ -193,16 +193,14 @@ class Raft(Raft):
         assertThat(failure.resolveSibling("test.json")).content().contains(bin);
         assertThat(failure).content().contains("\"operationTimeoutNanos\" : 500000000");
 
-        assertThat(test("--bin", "python3 " + wrong, "--replay", failure.toString())).isEqualTo(1);
+        assertThat(replay(failure, "python3 " + wrong)).isEqualTo(1);
         assertThat(history())
                 .isEqualTo(
                         Files.readAllLines(failure.resolveSibling("history.jsonl")).stream()
                                 .skip(1)
                                 .toList());
-        assertThat(test("--bin", RAFT, "--replay", failure.toString()))
-                .as(out + "\n" + err)
-                .isZero();
-        assertThat(out.toString()).endsWith("Search more: ./raft search --bin " + RAFT + "\n");
+        assertThat(replay(failure, RAFT)).as(out + "\n" + err).isZero();
+        assertThat(out.toString()).contains("FIXED: ");
     }
 
     /** Node n3 never takes an entry. Clients notice nothing, so only the course's rules fail. */
@@ -224,13 +222,11 @@ class Raft(Raft):
                 new Scenario(options, new FaultPlan(List.of()), 1_500_000_000L, 20, 6),
                 Showed.NOTHING);
 
-        assertThat(test("--bin", bin, "--replay", file.toString()))
-                .as(out + "\n" + err)
-                .isEqualTo(1);
+        assertThat(replay(file, bin)).as(out + "\n" + err).isEqualTo(1);
         assertThat(out.toString()).contains("n3 still lacks");
-        String saved = folder.resolve("latest/scenario.json").toString();
+        Path saved = folder.resolve("latest/scenario.json").toRealPath();
         out.getBuffer().setLength(0);
-        assertThat(Commands.execute(out, err, "sim", "replay", saved, "--bin", bin)).isEqualTo(1);
+        assertThat(replay(saved, bin)).isEqualTo(1);
         assertThat(out.toString()).contains("n3 still lacks");
     }
 
@@ -265,7 +261,7 @@ class Raft(Raft):
                         List.of()),
                 Showed.NOTHING);
 
-        assertThat(test("--bin", RAFT, "--replay", small.toString())).as(out + "\n" + err).isZero();
+        assertThat(replay(small, RAFT)).as(out + "\n" + err).isZero();
     }
 
     @Test
@@ -360,9 +356,9 @@ class Raft(Raft):
             Verbs.engine(session, writer, writer)
                     .line("up --nodes 1 --bin 'sh " + program + "'; save " + saved);
         }
-        assertThat(out.toString()).contains("sim replay " + saved + " --bin 'sh ");
+        assertThat(out.toString()).contains("replay " + saved + " --bin 'sh ");
 
-        Commands.execute(out, err, "sim", "replay", saved.toString(), "--bin", "sh " + program);
+        Commands.execute(out, err, "replay", saved.toString(), "--bin", "sh " + program);
         assertThat(out.toString())
                 .as(err.toString())
                 .contains("the replay matches the recording")
@@ -377,8 +373,7 @@ class Raft(Raft):
         Commands commands = new Commands(folder);
         Commands.Ended search =
                 commands.run(
-                        "sim",
-                        "run",
+                        "search",
                         "--bin",
                         "sh " + program,
                         "--nodes",
@@ -435,6 +430,11 @@ class Raft(Raft):
     }
 
     /** Returns the history of the newest run without its header, which names the run. */
+    private int replay(Path file, String bin) {
+        return Commands.execute(
+                out, err, "replay", file.toString(), "--bin", bin, "--store", folder.toString());
+    }
+
     private List<String> history() throws IOException {
         return Files.readAllLines(folder.resolve("latest/history.jsonl")).stream().skip(1).toList();
     }
@@ -442,9 +442,9 @@ class Raft(Raft):
     @Test
     void searchRefusesOptionsThatAProgramCannotUse() {
         Commands commands = new Commands(folder);
-        assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "queue").err())
+        assertThat(commands.run("search", "--bin", RAFT, "-w", "queue").err())
                 .contains("does not support the workload 'queue'");
-        assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "lin-kv", "--bug", "L1").err())
+        assertThat(commands.run("search", "--bin", RAFT, "-w", "lin-kv", "--bug", "L1").err())
                 .contains("--bin starts your own program", "cannot use it with", "--bug");
     }
 
@@ -457,6 +457,6 @@ class Raft(Raft):
         assertThat(test("--bin", STORE, "--workload", "queue")).isEqualTo(254);
         assertThat(err.toString()).contains("does not support the workload 'queue'");
         assertThat(test("--bin", STORE, "--cluster", "sim")).isEqualTo(254);
-        assertThat(test("--replay", "x")).isEqualTo(254);
+        assertThat(test("--chapter", "1")).isEqualTo(254);
     }
 }

@@ -43,21 +43,8 @@ final class RegressionScenarioTest {
     void correctedProgramIsValid() throws IOException {
         correct();
 
-        assertThat(run("sim", "replay", scenario.toString())).as("%s", out).isZero();
-        assertThat(out.toString()).contains("node.py is newer than the test case", "VALID");
-    }
-
-    @Tag("nightly")
-    @Test
-    void correctedProgramIsValidInATestUnlessAFaultWasLeftOut() throws IOException {
-        correct();
         assertThat(test()).as("%s", out).isZero();
-
-        Files.writeString(
-                scenario, Files.readString(scenario).replace("kill-majority", "disk-bit-flip"));
-        Files.setLastModifiedTime(scenario, FileTime.fromMillis(0));
-        assertThat(run("sim", "replay", scenario.toString())).as("%s", out).isEqualTo(2);
-        assertThat(out.toString()).contains("could not be injected");
+        assertThat(out.toString()).contains("FIXED");
     }
 
     /** The edited scenario stands for a simulation that misses the bug: one node never votes. */
@@ -65,7 +52,16 @@ final class RegressionScenarioTest {
     @Test
     void unchangedProgramIsNeverValid() throws IOException {
         String small = folder.resolve("small.json").toString();
-        assertThat(run("sim", "shrink", scenario.toString(), "--budget", "1", "--file", small))
+        assertThat(
+                        run(
+                                "shrink",
+                                scenario.toString(),
+                                "--budget",
+                                "1",
+                                "--file",
+                                small,
+                                "--store",
+                                folder.toString()))
                 .isOne();
         Files.writeString(
                 scenario,
@@ -77,7 +73,7 @@ final class RegressionScenarioTest {
         Files.setLastModifiedTime(program, FileTime.from(Instant.now().plusSeconds(60)));
 
         assertThat(test()).as("%s", out).isEqualTo(2);
-        assertThat(out.toString()).contains("Nothing shows that the program has changed");
+        assertThat(out.toString()).doesNotContain("FIXED");
 
         correct();
         assertThat(test()).as("%s", out).isZero();
@@ -91,7 +87,7 @@ final class RegressionScenarioTest {
     }
 
     private int test() {
-        return run("test", "--replay", scenario.toString(), "--store", folder.toString());
+        return run("replay", scenario.toString(), "--store", folder.toString());
     }
 
     private int run(String... words) {

@@ -69,7 +69,6 @@ final class ReplayTest {
             strings = {
                 "test --cluster sim --bug L1 --faults partition-leader-alone --time-limit 10s"
                         + " --seed 1",
-                "test --cluster sim --bug L1 --search 5m --time-limit 5s --output json",
                 "search --bug L1 --fail-fast --no-shrink",
                 "test BIN --nodes 3 --time-limit 10s --seed 1",
                 "search BIN --fail-fast --no-shrink --output json"

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.search.CampaignFolder;
 import raft.harness.support.files.FileTools;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.ScenarioFile;
@@ -100,7 +101,8 @@ final class SameRunTest {
     void whyExplainsAShrunkFileWithoutFurtherOptions() {
         String file = root.resolve("small.json").toString();
         StringWriter out = new StringWriter();
-        String shrink = "sim shrink 1 --time-limit 5s --bug C6 --budget 1s --file " + file;
+        String shrink =
+                "shrink 1 --time-limit 5s --bug C6 --budget 1s --store " + root + " --file " + file;
         assertThat(Commands.execute(out, out, shrink.split(" "))).as("%s", out).isOne();
 
         Commands.Ended why = new Commands(root).run("why", file);
@@ -115,8 +117,7 @@ final class SameRunTest {
     void whyTellsNoStoryOfASearchWithoutItsRunAfterTheProgramHasChanged() throws IOException {
         String bin = votingTwice("300").toString();
         Commands commands = new Commands(root);
-        Commands.Ended search =
-                commands.run("sim", "run", "--bin", bin, "--count", "1", "--no-shrink");
+        Commands.Ended search = commands.run("search", "--bin", bin, "--count", "1", "--no-shrink");
         assertThat(search.status()).as(search.out()).isOne();
         FileTools.deleteTree(root.resolve("register"));
         assertThat(commands.run("why").out()).contains(STORY).doesNotContain(OTHER_RUN);
@@ -128,7 +129,7 @@ final class SameRunTest {
         assertThat(why.out())
                 .containsIgnoringWhitespaces(OTHER_RUN, "has changed", "The search found:")
                 .doesNotContain(STORY);
-        assertThat(shell("load 1 --time-limit 5s --bin " + bin))
+        assertThat(shell("load " + CampaignFolder.newestFailure(root).testCase() + " --bin " + bin))
                 .containsIgnoringWhitespaces(OTHER_RUN);
     }
 

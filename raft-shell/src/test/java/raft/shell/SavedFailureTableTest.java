@@ -19,12 +19,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Each row of the table of saved failures in docs/compatibility.md, with each command that follows
- * it.
+ * What each command makes of a saved test case, also of one from another version of the simulator.
  */
 @NeedsPrograms("python3")
 @Tag("slow")
@@ -40,11 +39,20 @@ final class SavedFailureTableTest extends OneNodeProject {
         replace(scenario, Simulation.name(), "0000abcd");
     }
 
-    /** Returns what 'sim replay' prints. */
-    private String assertEnds(Outcome outcome, Outcome ofTest) {
-        Commands.Ended test = test("--replay " + ShellWords.quoted(scenario.toString()));
-        assertThat(test.status()).as("%s", test).isEqualTo(ofTest.exitStatus());
+    private Commands.Ended run(String... words) {
+        return lab.run(
+                Stream.concat(Stream.of(words), Stream.of(scenario.toString(), "--bin", bin()))
+                        .toArray(String[]::new));
+    }
 
+    private void assertReplay(int status, String result) {
+        Commands.Ended replay = run("replay", "--output", "json");
+        assertThat(replay.status()).as("%s", replay).isEqualTo(status);
+        assertThat(replay.json().path("result").asString()).isEqualTo(result);
+    }
+
+    /** Only a replay can confirm a fix. Returns what 'why' prints. */
+    private String assertOtherCommands(Outcome outcome, Outcome loaded) {
         var out = new StringWriter();
         try (Session session = new Session(lab.root(), _ -> {})) {
             Verbs.engine(session, new PrintWriter(out, true), new PrintWriter(new StringWriter()))
@@ -60,35 +68,29 @@ final class SavedFailureTableTest extends OneNodeProject {
         }
         assertThat(JsonMapper.shared().readTree(out.toString()).path("verdict").asString())
                 .as("%s", out)
-                .isEqualTo(outcome.label());
-
-        sim(outcome, "shrink", "--budget=1", "--file=" + outside.resolve("small.json"));
-        return sim(outcome, "replay");
-    }
-
-    private String sim(Outcome outcome, String command, String... options) {
-        List<String> words =
-                new ArrayList<>(List.of("sim", command, scenario.toString(), "--bin", bin()));
-        words.addAll(List.of(options));
-        var out = new StringWriter();
-        assertThat(Commands.execute(out, out, words.toArray(String[]::new)))
-                .as("%s", out)
-                .isEqualTo(outcome.exitStatus());
-        return out.toString().replaceAll("\\s+", " ");
+                .isEqualTo(loaded.label());
+        assertThat(run("shrink", "--budget=1").status()).isEqualTo(outcome.exitStatus());
+        Commands.Ended why = run("why");
+        assertThat(why.status()).as("%s", why).isEqualTo(outcome.exitStatus());
+        return why.out().replaceAll("\\s+", " ");
     }
 
     @Test
     void itFailsAgain() throws IOException {
         saveWithAnotherSimulation();
 
-        assertEnds(Outcome.VIOLATION, Outcome.VIOLATION);
+        assertReplay(1, "came-back");
+        assertOtherCommands(Outcome.VIOLATION, Outcome.VIOLATION);
     }
 
     @Test
     void itPassesInTheSameSimulation() throws IOException {
         fix();
 
-        assertThat(assertEnds(Outcome.VALID, Outcome.VALID)).doesNotContain("nearby");
+        assertReplay(0, "fixed");
+        assertThat(assertOtherCommands(Outcome.UNKNOWN, Outcome.VALID))
+                .contains("To check a fix")
+                .doesNotContain("nearby");
     }
 
     @Test
@@ -96,7 +98,8 @@ final class SavedFailureTableTest extends OneNodeProject {
         saveWithAnotherSimulation();
         choose(FailingSeeds.NEW);
 
-        assertThat(assertEnds(Outcome.VIOLATION, Outcome.UNKNOWN))
+        assertReplay(1, "came-back");
+        assertThat(assertOtherCommands(Outcome.VIOLATION, Outcome.VIOLATION))
                 .contains("fails with the nearby seed 2,");
     }
 
@@ -105,7 +108,7 @@ final class SavedFailureTableTest extends OneNodeProject {
         saveWithAnotherSimulation();
         fix();
 
-        assertThat(assertEnds(Outcome.VALID, Outcome.VALID)).contains("its checksum differs");
+        assertReplay(0, "fixed");
     }
 
     @Test
@@ -113,8 +116,9 @@ final class SavedFailureTableTest extends OneNodeProject {
         saveWithAnotherSimulation();
         choose(FailingSeeds.NONE);
 
-        assertThat(assertEnds(Outcome.UNKNOWN, Outcome.UNKNOWN))
-                .contains("Nothing shows that the program has changed");
+        assertReplay(2, "diverged");
+        assertThat(assertOtherCommands(Outcome.UNKNOWN, Outcome.UNKNOWN))
+                .contains("the bug may still be there");
     }
 
     @Test
@@ -125,10 +129,10 @@ final class SavedFailureTableTest extends OneNodeProject {
         replace(
                 scenario,
                 "\"faults\" : [ ]",
-                """
-                "faults": [{"id": 1, "kind": "disk-bit-flip", "order": ["n1"], "startMillis": 100, "endMillis": 200}]
-                """);
+"""
+"faults": [{"id": 1, "kind": "disk-bit-flip", "order": ["n1"], "startMillis": 100, "endMillis": 200}]
+""");
 
-        assertThat(sim(Outcome.UNKNOWN, "replay")).contains("could not be injected");
+        assertReplay(2, "not-shown");
     }
 }

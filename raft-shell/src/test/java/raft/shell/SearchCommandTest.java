@@ -173,7 +173,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
 
         Commands.Ended merged =
                 new Commands(folder.resolve("merged"))
-                        .run("sim", "run", "--merge", folder.resolve("runs").toString());
+                        .run("search", "--merge", folder.resolve("runs").toString());
 
         assertThat(merged.status()).as("%s", merged).isOne();
         Path original = Path.of(explain.substring(explain.lastIndexOf(' ') + 1));

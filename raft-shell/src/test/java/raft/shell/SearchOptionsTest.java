@@ -20,9 +20,7 @@ final class SearchOptionsTest {
     void aSearchThatCannotWorkIsRefused(String options, String reason) {
         Commands.Ended search =
                 new Commands(folder)
-                        .run(
-                                ("sim run --run false --port 8000 --client cat " + options)
-                                        .split(" "));
+                        .run(("search --run false --port 8000 --client cat " + options).split(" "));
 
         assertThat(search.err().replaceAll("\\s+", " ")).contains(reason);
         assertThat(folder).isEmptyDirectory();

@@ -18,13 +18,13 @@ final class ShardsTest {
     private Commands.Ended search(String machine, String... more) {
         List<String> words =
                 new ArrayList<>(
-                        List.of("sim", "run", "--count", "9", "--time-limit", "5s", "--bug", "C6"));
+                        List.of("search", "--count", "9", "--time-limit", "5s", "--bug", "C6"));
         words.addAll(List.of(more));
         return new Commands(folder.resolve(machine)).run(words.toArray(String[]::new));
     }
 
     private Commands.Ended merge(String... parts) {
-        List<String> words = new ArrayList<>(List.of("sim", "run", "--merge"));
+        List<String> words = new ArrayList<>(List.of("search", "--merge"));
         for (String part : parts) {
             words.add(folder.resolve(part).toString());
         }

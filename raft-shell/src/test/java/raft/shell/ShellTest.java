@@ -446,7 +446,7 @@ final class ShellTest {
                         .start(() ->
                                 status.set(
                                         engine().line(
-                                                        "sim run --count 1000000"
+                                                        "search --count 1000000"
                                                                 + " --time-limit 5 --jobs 1"
                                                                 + " --store "
                                                                 + folder)));

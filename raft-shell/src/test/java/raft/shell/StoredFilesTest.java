@@ -35,7 +35,7 @@ final class StoredFilesTest {
     @Test
     void everyDataFileBeginsWithItsVersion() throws IOException {
         run("test --cluster sim --time-limit 3s --nodes 3 --seed 1 --store " + folder);
-        run("sim run --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);
+        run("search --count 1 --time-limit 5 --bug C6 --no-shrink --store " + folder);
         run("nightly --merge " + FIRST.resolve("store/nightly") + " --store " + folder);
         shell("up sim --seed 1; put x 1");
 
@@ -60,9 +60,9 @@ final class StoredFilesTest {
         "store/nightly/20261226T131435/summary.json, nightly --merge {}/store/nightly --store"
                 + " {}/new",
         "plan.json, test --cluster sim --plan {}/plan.json --store {}/new",
-        "scenario.json, sim replay {}/scenario.json",
-        "session.json, sim replay {}/session.json",
-        "bug.json, sim replay 1 --bug {}/bug.json"
+        "scenario.json, replay {}/scenario.json --store {}/new",
+        "session.json, replay {}/session.json",
+        "bug.json, replay 1 --bug {}/bug.json --store {}/new"
     })
     void fileOfANewerVersionIsRefused(String name, String command) throws IOException {
         Path files = Releases.copy(FIRST, folder);
@@ -89,26 +89,20 @@ final class StoredFilesTest {
         Path file = folder.resolve("small.json");
         assertThat(
                         run(
-                                "sim shrink "
-                                        + FIRST.resolve("scenario.json")
-                                        + " --bug C6 --budget 1 --file "
-                                        + file))
+                                "shrink %s --bug C6 --budget 1 --file %s --store %s"
+                                        .formatted(FIRST.resolve("scenario.json"), file, folder)))
                 .isOne();
-        assertThat(run("sim replay " + file)).as("the node was fixed").isZero();
-
-        edit(file, json -> json.withObject("showed").put("simulation", "another"));
-
+        edit(file, json -> json.withObject("showed").put("simulation", "another").remove("nodes"));
         return file;
     }
 
     @Test
     @Tag("nightly")
-    void passingReplayIsValidOnlyInTheSameSimulation() throws IOException {
+    void passingReplayOfAnotherSimulationShowsNoFix() throws IOException {
         Path file = fixedFailureOfAnotherSimulation();
 
-        assertThat(run("sim replay " + file)).isEqualTo(2);
-        assertThat(out.toString())
-                .contains("does not reproduce the failure (committed is durable", "UNKNOWN");
+        assertThat(run("replay " + file + " --store " + folder)).isEqualTo(2);
+        assertThat(out.toString()).contains("DIVERGED");
     }
 
     @Test
@@ -116,7 +110,7 @@ final class StoredFilesTest {
     void shrinkingAndLoadingDoubtThePassOfAnotherSimulation() throws IOException {
         Path file = fixedFailureOfAnotherSimulation();
 
-        assertThat(run("sim shrink " + file + " --file " + folder.resolve("x.json"))).isEqualTo(2);
+        assertThat(run("shrink " + file + " --store " + folder)).isEqualTo(2);
         assertThat(shell("load " + file)).isEqualTo(2);
     }
 
@@ -166,15 +160,15 @@ final class StoredFilesTest {
                 .containsIgnoringWhitespaces(
                         "n3 commits index 2 of term 1",
                         "another version of the lab",
-                        "To explain that failure: ./raft sim replay 1")
-                .doesNotContain("First wrong step");
+                        "To explain that failure: ./raft replay 1")
+                .doesNotContain("First wrong step", "another finding");
     }
 
     @Test
     void oldSearchesInBothKindsOfTimeKeepTheirFailures() throws IOException {
         Path files = Releases.copy(Releases.FOLDER.resolve("af317c31"), folder);
         for (String store : List.of("store", "project/found")) {
-            String merge = "sim run --merge " + files.resolve(store).resolve("sim-seeds");
+            String merge = "search --merge " + files.resolve(store).resolve("sim-seeds");
             assertThat(run(merge + " --store " + folder.resolve("merged"))).isOne();
             assertThat(out.toString())
                     .contains("To repeat: ./raft replay " + folder.resolve("merged"));
@@ -190,8 +184,8 @@ final class StoredFilesTest {
         Files.copy(night.resolve("progress.jsonl"), unfinished.resolve("progress.jsonl"));
 
         run(
-                "nightly --budget 5m --time 5s --rate 50 --rounds 1 --faults none,kill --workloads"
-                        + " register --nodes 3 --clusters sim --histories "
+                "nightly --budget 5m --time-limit 5s --rate 50 --rounds 1 --faults none,kill"
+                        + " --workload register --nodes 3 --cluster sim --store "
                         + store);
 
         assertThat(err.toString()).contains("Continuing the nightly run in " + unfinished);

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Splits a nightly run and a 'sim run' into shards, and runs them on a Docker Swarm of two engines.
+ * Splits a nightly run and a 'search' into shards, and runs them on a Docker Swarm of two engines.
  * One engine dies in the middle. The verdicts must be the same as on a single machine.
  */
 @Tag("containers")
@@ -36,7 +36,7 @@ final class SwarmContainersTest {
     private static final String NIGHT =
             "nightly --rounds 1 --workload register,queue --faults kill --nodes 3 --cluster sim"
                     + " --canary none --time-limit 10s --seed 5 --output json";
-    private static final String SEEDS = "sim run --count 16 --bug L1 --no-shrink --time-limit 20s";
+    private static final String SEEDS = "search --count 16 --bug L1 --no-shrink --time-limit 20s";
 
     private static String manager = "";
 

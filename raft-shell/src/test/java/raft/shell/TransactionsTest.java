@@ -234,7 +234,7 @@ final class TransactionsTest {
                 .contains("transactions on registers");
         assertThat(run(254, "test --cluster sim -w txn-list-append").err())
                 .contains("the lab's own node has no transactions");
-        assertThat(run(254, "sim run -w txn-list-append").err())
+        assertThat(run(254, "search -w txn-list-append").err())
                 .contains("the lab's own node has no transactions");
     }
 
@@ -248,7 +248,7 @@ final class TransactionsTest {
                 .contains("do not support txn;");
         assertThat(run(255, test + raft("if kind == \"txn\":")).out())
                 .contains("do not support read and write;");
-        assertThat(run(255, "sim run --count 3 --bin ../examples/raft.py -w txn-list-append").err())
+        assertThat(run(255, "search --count 3 --bin ../examples/raft.py -w txn-list-append").err())
                 .contains("do not support txn;");
     }
 
@@ -278,7 +278,7 @@ final class TransactionsTest {
         assertThat(
                         run(
                                         2,
-                                        "sim run --count 1 --time-limit 2s -w txn-list-append --bin"
+                                        "search --count 1 --time-limit 2s -w txn-list-append --bin"
                                                 + " "
                                                 + program)
                                 .out())

@@ -60,7 +60,7 @@ final class TypedOptionsTest {
     void searchRunsAndWarnsOfEachMistakeThatItIgnores() throws Exception {
         String options = "--node 3\n--wave durability\n--rate 5\n—nodes 3\n--store $RUNS";
 
-        Commands.Ended ended = raft(options, "sim run --count 1 --time-limit 5");
+        Commands.Ended ended = raft(options, "search --count 1 --time-limit 5");
 
         assertThat(ended.status()).as(ended.err()).isZero();
         assertThat(ended.err())

@@ -62,9 +62,7 @@ final class UsersMachinesTest {
         environment.put("JAVA_HOME", jdk("jdk", "echo \"$@\"").toString());
         environment.put("RAFT_NO_BUILD", "1");
 
-        assertThat(run(script("raft"), "sim", "run").output())
-                .startsWith("-XX:")
-                .contains("-Xmn600m");
+        assertThat(run(script("raft"), "search").output()).startsWith("-XX:").contains("-Xmn600m");
     }
 
     @Test

@@ -108,12 +108,9 @@ final class WhyOfRealNodesTest {
                                     .out())
                     .containsIgnoringWhitespaces("must step down", "raft replay");
         }
-        String repeat = "search --plan " + folder.resolve("runs/latest/plan.json").toRealPath();
-
-        Commands.Ended again = run(repeat + " --budget 10m", bug);
+        Commands.Ended again =
+                new Commands(folder.resolve("runs")).run("replay", "--budget", "10m");
         assertThat(again.status()).as("%s", again).isOne();
-        assertThat(again.out()).containsPattern("finding in [1-9]");
-        Commands.Ended fixed = run(repeat + " --budget 5s");
-        assertThat(fixed.status()).as("%s", fixed).isZero();
+        assertThat(again.out()).contains("CAME BACK");
     }
 }

@@ -24,9 +24,6 @@ public record Gate(String name, boolean passed, String words) {
     /** Name of the gate that tells which planned faults never started. */
     public static final String FAULTS_STARTED = "faults-started";
 
-    /** Name of the gate that fails if the search before a test was inconclusive. */
-    public static final String SEARCH = "search";
-
     /** Below this share of the requested rate, the run no longer tests what was requested. */
     private static final double RATE_SHARE_MIN = 0.5;
 

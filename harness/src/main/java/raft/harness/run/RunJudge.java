@@ -44,10 +44,7 @@ public record RunJudge(Profile profile, Budget budget) {
         return decide(evidence, judges, List.of(), false);
     }
 
-    /**
-     * @param searchGates see {@link TestRun.Control#searchGates}
-     */
-    JudgedRun judge(RecordedRun run, SubjectRunDefaults policy, List<Gate> searchGates) {
+    JudgedRun judge(RecordedRun run, SubjectRunDefaults policy) {
         PreparedRun played = run.played();
         List<Judge> judges = new ArrayList<>(List.of(Judges.SEEN_LIVE));
         Double availability = played.settings().asked().availability();
@@ -69,8 +66,7 @@ public record RunJudge(Profile profile, Budget budget) {
         if (played.waives(Promise.PROGRESS)) {
             judges.replaceAll(Judges::withoutLiveness);
         }
-        List<Gate> gates =
-                run.hasBegun() ? gates(run, policy, searchGates) : played.obstacle().gates();
+        List<Gate> gates = run.hasBegun() ? gates(run, policy) : played.obstacle().gates();
         judges.add(Judges.ofGates(gates));
         return decide(run.evidence(), judges, gates, played.waives(Promise.FRESH_READS));
     }
@@ -101,11 +97,10 @@ public record RunJudge(Profile profile, Budget budget) {
         return new JudgedRun(evidence, decision, gates, onlyStaleReads, seconds);
     }
 
-    private static List<Gate> gates(
-            RecordedRun run, SubjectRunDefaults policy, List<Gate> searchGates) {
+    private static List<Gate> gates(RecordedRun run, SubjectRunDefaults policy) {
         List<Gate> gates =
                 new ArrayList<>(gatesOfRecord(run.evidence().record(), run.played(), policy));
-        gates.addAll(searchGates);
+
         RequestedSettings requestedSettings = run.played().settings().asked();
         FindingSignature finding = requestedSettings.faults().finding();
         if (finding != null) {

@@ -12,7 +12,6 @@ import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.report.StartupStallDiagnosis;
-import raft.harness.judge.Gate;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.support.files.Scrubber;
@@ -22,7 +21,6 @@ import raft.harness.workload.Workloads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -60,7 +58,6 @@ public final class TestRun {
      * @param progress receives one line of text at a time
      * @param events receives each event of the history, after it was recorded
      * @param stopRequested returns true if the run should end early
-     * @param searchGates the gates of a search that came before the run; they count for its verdict
      * @param secrets what the run must neither save nor print
      * @param steering null unless the run belongs to a search
      */
@@ -70,7 +67,6 @@ public final class TestRun {
             Consumer<String> progress,
             Consumer<HistoryEvent> events,
             BooleanSupplier stopRequested,
-            List<Gate> searchGates,
             Secrets secrets,
             @Nullable Steering steering) {}
 
@@ -117,7 +113,7 @@ public final class TestRun {
             context.tell("checking " + count + " operations");
         }
         RunJudge judge = new RunJudge(recorded.played().workload().profile(), control.budget);
-        JudgedRun judged = judge.judge(recorded, policy, control.searchGates);
+        JudgedRun judged = judge.judge(recorded, policy);
 
         Results results = new RunSaver(context).save(recorded, judged);
         String refusal = recorded.played().obstacle().refusal();

@@ -73,6 +73,14 @@ public final class CampaignFolder {
     /** The file with the parameters and the results. */
     public static final String RECORD = "campaign.json";
 
+    /**
+     * The fields of that file that say why the search proves too little, and which valid run it has
+     * kept.
+     */
+    public static final String SHORTFALL = "shortfall";
+
+    public static final String SAMPLE = "sample";
+
     static final String FAILURES = "failures.jsonl";
 
     private final Path path;
@@ -216,7 +224,7 @@ public final class CampaignFolder {
 
     /** Returns the verdict of a search that has ended. */
     public Outcome verdict() throws IOException {
-        return SearchSummary.verdict(document(RECORD, FileFormat.SEARCH));
+        return SearchSummary.verdict(record());
     }
 
     private CampaignFolder(Path path) {
@@ -271,9 +279,7 @@ public final class CampaignFolder {
         Set<AcceptedFinding> accepted = new LinkedHashSet<>();
         for (CampaignFolder folder : largest.values()) {
             each.add(folder.totals());
-            for (JsonNode one : folder.document(RECORD, FileFormat.SEARCH).path("accepted")) {
-                accepted.add(JSON.treeToValue(one, AcceptedFinding.class));
-            }
+            accepted.addAll(folder.accepted());
             for (Failure failure : folder.failures()) {
                 failures.add(failure);
                 for (Path file :
@@ -308,7 +314,7 @@ public final class CampaignFolder {
                         new PlayedEpisodeTally(),
                         List.copyOf(accepted),
                         List.of());
-        String cluster = first.document(RECORD, FileFormat.SEARCH).path("cluster").asString("");
+        String cluster = first.record().path("cluster").asString("");
         merged.ended(result, Map.of("cluster", cluster));
         return result;
     }
@@ -470,6 +476,13 @@ public final class CampaignFolder {
         if (!result.accepted().isEmpty()) {
             document.put("accepted", result.accepted());
         }
+        if (findings().read().stream().noneMatch(SavedFinding::hasRun)) {
+            result.shortfall().ifPresent(words -> document.put(SHORTFALL, words));
+        }
+        WarmSearchResults clusters = result.clusters();
+        if (clusters != null && clusters.sample() != null) {
+            document.put(SAMPLE, clusters.sample().folder().toString());
+        }
         document.put("provenFaults", totals.provenFaults());
         document.put("seeds", totals.seedCount());
         document.put("failures", totals.failureCount());
@@ -496,7 +509,7 @@ public final class CampaignFolder {
     }
 
     public Parameters parameters() throws IOException {
-        JsonNode document = document(RECORD, FileFormat.SEARCH);
+        JsonNode document = record();
         // Version 0.1.0 had no shards, and another way to say that each seed picks its workload.
         if (!document.has("shard") && document instanceof ObjectNode older) {
             older.set("shard", JSON.valueToTree(Shard.ALL));
@@ -507,8 +520,19 @@ public final class CampaignFolder {
         return JSON.treeToValue(document, Parameters.class);
     }
 
-    SearchTotals totals() throws IOException {
-        JsonNode document = document(RECORD, FileFormat.SEARCH);
+    public JsonNode record() throws IOException {
+        return document(RECORD, FileFormat.SEARCH);
+    }
+
+    public List<AcceptedFinding> accepted() throws IOException {
+        return record().path("accepted")
+                .valueStream()
+                .map(one -> JSON.treeToValue(one, AcceptedFinding.class))
+                .toList();
+    }
+
+    public SearchTotals totals() throws IOException {
+        JsonNode document = record();
         JsonNode coverage =
                 Files.exists(path.resolve("coverage.json"))
                         ? document("coverage.json", FileFormat.COVERAGE)

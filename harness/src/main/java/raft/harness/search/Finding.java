@@ -314,6 +314,12 @@ public record Finding(
         return (int) episodes.stream().filter(one -> one.getFirst().id() <= lastId).count();
     }
 
+    /** Returns how long its run had lasted when it showed. */
+    public long shownMillis() throws IOException {
+        LongSummaryStatistics times = millis();
+        return times.getCount() == 0 ? (long) (1e3 * run.results().seconds()) : times.getMax();
+    }
+
     /** Returns the times of the run at which it showed; they are empty if they are unknown. */
     private LongSummaryStatistics millis() throws IOException {
         Results results = run.results();

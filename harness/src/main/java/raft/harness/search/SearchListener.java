@@ -10,11 +10,6 @@ public interface SearchListener {
     /** Takes a sentence about what the search does. */
     default void tell(String line) {}
 
-    /** Takes the reason why its new storms run in real time. */
-    default void usesRealTime(String reason) {
-        tell("the search uses real time, because " + reason);
-    }
-
     /** Takes a line of its results. */
     default void print(String line) {}
 

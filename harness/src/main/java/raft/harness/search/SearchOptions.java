@@ -42,10 +42,8 @@ import java.util.function.Predicate;
  * @param shrinking the time for each finding; zero to leave it as it is
  * @param mode the one that the user demands for nodes of {@code --run}
  * @param retries whether the findings of earlier searches in {@code root} run first
- * @param isOfTest whether it precedes a test. It then saves only one seed of each finding, and
- *     counts the others
- * @param isOfNight whether it is one of a night's searches, each of which continues the one before
- *     it
+ * @param isOfSeries whether it continues the previous search in {@code root}, as those of a nightly
+ *     run do. It then keeps its budget strictly, adds clock skew, and ends in real time
  */
 public record SearchOptions(
         Path root,
@@ -68,8 +66,7 @@ public record SearchOptions(
         boolean failsFast,
         @Nullable ExecutionMode mode,
         boolean retries,
-        boolean isOfTest,
-        boolean isOfNight,
+        boolean isOfSeries,
         SubjectRun.Context context,
         String labCommit) {
 
@@ -109,39 +106,14 @@ public record SearchOptions(
         public boolean failsFast;
         public @Nullable ExecutionMode mode;
         public boolean retries;
-        public boolean isOfNight;
+        public boolean isOfSeries;
         public SubjectRun.Context context = SubjectRun.Context.NONE;
         public String labCommit = "";
 
         private final Path root;
-        private boolean isOfTest;
 
         public Builder(Path root) {
             this.root = root;
-        }
-
-        /**
-         * Fits the search to the test that follows it. Call this after setting the other fields.
-         *
-         * @param size the test's number of nodes
-         * @param isSizeChosen whether the user has asked for that number
-         */
-        public void precedeTest(
-                Subject subject, RequestedSettings test, int size, boolean isSizeChosen) {
-            isOfTest = true;
-            workload = test.workload().equals(Scenario.REGISTER) ? null : test.workload();
-            waived = test.waived();
-            maxOutage = test.maxOutage();
-            // The seeds of our own node choose their size.
-            boolean keepsSize =
-                    subject.mode().runsInMemory() ? subject instanceof Programs : isSizeChosen;
-            nodes = keepsSize && subject.nodes().isEmpty() ? size : 0;
-            // In a night, a known bug must not hide the next one.
-            failsFast = !isOfNight;
-            if (subject.mode().runsInMemory()) {
-                jobs = Runtime.getRuntime().availableProcessors();
-                shrinking = Duration.ZERO;
-            }
         }
 
         /** Returns the options, with the nodes and the waivers that a prepared subject fixes. */
@@ -171,8 +143,7 @@ public record SearchOptions(
                     failsFast,
                     mode,
                     retries,
-                    isOfTest,
-                    isOfNight,
+                    isOfSeries,
                     context,
                     labCommit);
         }

@@ -2,7 +2,6 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Sometimes;
@@ -11,6 +10,7 @@ import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a search has shown, or the shards of one.
@@ -50,24 +50,18 @@ public record SearchResult(
     }
 
     /**
-     * Returns the gates that a test fails because it began with this search, if no finding has a
-     * run.
+     * Returns why a search none of whose findings has a run proves too little for a nightly run.
      */
-    public List<Gate> failedGates() {
+    Optional<String> shortfall() {
         if (clusters != null) {
-            return clusters.verdict().failedGates();
+            return Optional.of(clusters.verdict())
+                    .filter(SearchVerdict::isInconclusive)
+                    .map(SearchVerdict::caveat);
         }
         return failures.stream()
-                .limit(1)
+                .findFirst()
                 .map(one ->
-                        new Gate(
-                                Gate.SEARCH,
-                                false,
-                                "seed "
-                                        + one.seed()
-                                        + " failed in the search, but not in its"
-                                        + " repetition"))
-                .toList();
+                        "seed " + one.seed() + " failed in the search, but not in its repetition");
     }
 
     /**

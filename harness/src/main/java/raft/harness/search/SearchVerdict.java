@@ -1,9 +1,6 @@
 package raft.harness.search;
 
-import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
-
-import java.util.List;
 
 /**
  * The verdict of a {@code WarmClusterLoop}.
@@ -53,10 +50,5 @@ public record SearchVerdict(Outcome outcome, String caveat) {
 
     public boolean isInconclusive() {
         return outcome == Outcome.INSUFFICIENT_EVIDENCE;
-    }
-
-    /** Returns the gates that a test fails because it began with this search. */
-    public List<Gate> failedGates() {
-        return isInconclusive() ? List.of(new Gate(Gate.SEARCH, false, caveat)) : List.of();
     }
 }

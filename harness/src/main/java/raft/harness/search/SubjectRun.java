@@ -16,7 +16,6 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.judge.FindingSignature;
-import raft.harness.judge.Gate;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
@@ -93,7 +92,7 @@ public final class SubjectRun {
         public Consumer<String> progress = _ -> {};
         public Consumer<HistoryEvent> events = _ -> {};
         public BooleanSupplier stopRequested = () -> false;
-        public List<Gate> searchGates = List.of();
+
         public @Nullable Steering steering;
 
         private final Path root;
@@ -108,7 +107,7 @@ public final class SubjectRun {
         private TestRun.Control control(Secrets secrets) {
             Budget budget = new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2);
             return new TestRun.Control(
-                    root, budget, progress, events, stopRequested, searchGates, secrets, steering);
+                    root, budget, progress, events, stopRequested, secrets, steering);
         }
     }
 

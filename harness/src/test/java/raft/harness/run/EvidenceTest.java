@@ -79,14 +79,7 @@ final class EvidenceTest {
                 parameters.origin(),
                 (_, _) -> cluster,
                 new TestRun.Control(
-                        root,
-                        Budget.DEFAULT,
-                        _ -> {},
-                        _ -> {},
-                        () -> false,
-                        List.of(),
-                        new Secrets(),
-                        null));
+                        root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false, new Secrets(), null));
     }
 
     private static List<String> failedGates(Results results) {

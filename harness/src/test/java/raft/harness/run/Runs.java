@@ -107,7 +107,6 @@ public final class Runs {
                 policy,
                 given.origin(),
                 starter,
-                new TestRun.Control(
-                        root, budget, progress, _ -> {}, stop, List.of(), new Secrets(), null));
+                new TestRun.Control(root, budget, progress, _ -> {}, stop, new Secrets(), null));
     }
 }

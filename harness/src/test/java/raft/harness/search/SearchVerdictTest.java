@@ -2,11 +2,8 @@ package raft.harness.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import raft.harness.judge.Outcome;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -42,19 +39,6 @@ final class SearchVerdictTest {
                         leaderChanges);
         assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
         assertThat(verdict.caveat()).matches(caveat);
-        assertThat(verdict.failedGates()).hasSize(status == 0 ? 0 : 1);
-    }
-
-    @Test
-    void aNamedPlanNeedsAPassButNoElections() {
-        var named = new SearchOptions.Builder(Path.of("."));
-        named.plan = Path.of("plan.json");
-
-        assertThat(SearchVerdict.of(named.build(List.of(), Set.of()), true, true, 0).outcome())
-                .isEqualTo(Outcome.VALID);
-        assertThat(
-                        SearchVerdict.of(named.build(List.of(), Set.of()), false, true, 50)
-                                .isInconclusive())
-                .isTrue();
+        assertThat(verdict.isInconclusive()).isEqualTo(status != 0);
     }
 }

@@ -17,6 +17,8 @@ import raft.harness.faults.Promise;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.real.docker.engine.EngineException;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.engine.Search;
 import raft.harness.search.nightly.Cell;
 import raft.harness.search.nightly.NightOptions;
 import raft.harness.subject.Choice;
@@ -38,6 +40,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -59,7 +62,8 @@ final class MatrixOptions {
             defaultValue = "none,partition,kill,pause,all",
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
-            description = "test only these faults, which turns the search off")
+            description =
+                    "search and test only with these faults (default: all that are supported)")
     private List<String> faults = List.of();
 
     @Option(
@@ -116,6 +120,8 @@ final class MatrixOptions {
     /** Whether there are more shards than a night with searches has combinations. */
     private boolean needsAllCells;
 
+    private String noSearch = "";
+
     /**
      * Returns what is under test.
      *
@@ -154,13 +160,7 @@ final class MatrixOptions {
         List<String> arguments = new ArrayList<>(subject.arguments());
         ShellWords.add(arguments, "--timeout", timeout == null ? null : timeout.toMillis() + "ms");
         ShellWords.add(arguments, "--concurrency", concurrency);
-        if (time.mode != null) {
-            arguments.add(time.demandsVirtual() ? "--virtual-time" : "--no-virtual-time");
-        }
-        ShellWords.add(
-                arguments,
-                "--waive",
-                waive.waived().isEmpty() ? null : Promise.labels(waive.waived()));
+        arguments.addAll(timeAndWaivers());
         ShellWords.add(arguments, "--max-outage", maxOutage.limit());
         List<String> leftOut =
                 new ArrayList<>(
@@ -180,12 +180,63 @@ final class MatrixOptions {
                 subject.identity(),
                 searches(),
                 leftOut,
-                asked().stream().filter(workload -> !whyNot(subject, workload).isEmpty()).toList());
+                asked().stream().filter(workload -> !whyNot(subject, workload).isEmpty()).toList(),
+                searches() ? searchArguments(subject) : List.of());
+    }
+
+    private List<String> searchArguments(Subject subject) {
+        List<String> arguments = new ArrayList<>(subject.arguments());
+        arguments.addAll(timeAndWaivers());
+        ShellWords.add(
+                arguments, "--faults", isGiven("--faults") ? String.join(",", faults) : null);
+        // In the simulator, only the test knows this limit.
+        ShellWords.add(
+                arguments,
+                "--max-outage",
+                subject.mode().runsInMemory() ? null : maxOutage.limit());
+        return arguments;
+    }
+
+    private List<String> timeAndWaivers() {
+        List<String> arguments = new ArrayList<>();
+        if (time.mode != null) {
+            arguments.add(time.demandsVirtual() ? "--virtual-time" : "--no-virtual-time");
+        }
+        ShellWords.add(
+                arguments,
+                "--waive",
+                waive.waived().isEmpty() ? null : Promise.labels(waive.waived()));
+        return arguments;
     }
 
     /** A search shows bugs sooner than a matrix of faults. */
     private boolean searches() {
-        return !isGiven("--faults") && !needsAllCells;
+        return noSearch.isEmpty() && !needsAllCells;
+    }
+
+    /** Returns why these options allow no search, or "". Call it after {@link #matrix}. */
+    String whyNoSearch() {
+        return noSearch;
+    }
+
+    private String whyNoSearch(Subject subject, List<String> kinds) {
+        var options = new SearchOptions.Builder(Path.of(""));
+        options.faults = isGiven("--faults") ? String.join(",", faults) : null;
+        options.nodes = isGiven("--nodes") ? Collections.min(nodes) : 0;
+        options.waived = waive.waived();
+        options.mode = time.mode;
+        for (String kind : kinds) {
+            Subject nodesOfKind =
+                    subject.choice().isOwnNode()
+                            ? SubjectOptions.subject(
+                                    subject.choice().withCluster(ClusterKind.ofLabel(kind)))
+                            : subject;
+            String refusal = Search.whyNot(nodesOfKind, options.build(nodesOfKind));
+            if (!refusal.isEmpty()) {
+                return refusal;
+            }
+        }
+        return "";
     }
 
     /** A search tries more sizes than a matrix has. The test after it has its usual size. */
@@ -227,6 +278,7 @@ final class MatrixOptions {
 
     /** Returns the combinations that the subject supports. */
     List<Cell> matrix(Subject subject, List<String> kinds, int shardCount) {
+        noSearch = whyNoSearch(subject, kinds);
         needsAllCells = false;
         needsAllCells = matrix(subject, kinds).size() < shardCount;
         return matrix(subject, kinds);
@@ -313,15 +365,8 @@ final class MatrixOptions {
     }
 
     private List<String> faults(Subject subject) {
-        for (String choice : faults) {
-            try {
-                var _ = FaultChoice.parse(choice.replace('+', ','));
-            } catch (IllegalArgumentException e) {
-                throw usage("--faults: " + e.getMessage());
-            }
-        }
         if (isGiven("--faults")) {
-            return faults;
+            return chosenFaults();
         }
         // A program that is named in a kill is killed, even if it cannot survive that.
         String all =
@@ -341,6 +386,18 @@ final class MatrixOptions {
                                         .contains(Promise.DURABILITY))
                 .map(name -> name.equals("all") ? all : name)
                 .toList();
+    }
+
+    /** As in a test, the faults are used together. Only shards that would be idle split them. */
+    private List<String> chosenFaults() {
+        try {
+            var _ = FaultChoice.parse(String.join(",", faults));
+        } catch (IllegalArgumentException e) {
+            throw usage("--faults: " + e.getMessage());
+        }
+        List<String> real =
+                faults.stream().filter(name -> !name.equals(FaultChoice.NO_FAULTS)).toList();
+        return needsAllCells || real.isEmpty() ? faults : List.of(String.join("+", real));
     }
 
     /** Splits a list at its commas, but not between the options of one workload. */

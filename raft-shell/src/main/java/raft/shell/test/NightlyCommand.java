@@ -71,17 +71,15 @@ import java.util.stream.Stream;
             "A changed program starts a new nightly run."
         },
         footer = {
-            "--faults turns the search off, also if it comes from raft.options.",
-            "--workload, --faults, --cluster and --nodes take comma-separated lists.",
-            "Each combination is one test. So --faults partition,kill gives two tests,",
-            "and --faults partition+kill gives one test with both faults.",
+            "--workload, --cluster and --nodes take comma-separated lists.",
+            "Each combination gets a search, and then a test.",
             "Examples:",
             "  ./raft nightly --budget 8h",
             "  ./raft nightly --system etcd --budget 2h",
             "  ./raft nightly --bin ./my-node",
-            "  ./raft nightly --cluster sim --faults none,all --nodes 3,5 --budget 20m",
+            "  ./raft nightly --cluster sim --nodes 3,5 --budget 20m",
             "  ./raft nightly --workload counter:keys=1,hot=80 --workload queue --rounds 1",
-            "  ./raft nightly --faults partition+kill --shard 1/3     first of three machines",
+            "  ./raft nightly --faults partition,kill --shard 1/3     first of three machines",
             "  ./raft nightly --budget 8h --on swarm                  on a Docker Swarm"
         })
 public final class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectFile.User {
@@ -190,10 +188,8 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
         var _ = options(subject);
         combinations.askClient(subject, histories.root(), this::tell);
         NightOptions options = options(subject);
-        if (combinations.isGiven("--faults")) {
-            tell(
-                    "With --faults, a nightly run only tests, and does not search. For searches,"
-                            + " leave --faults out, or run 'raft search --faults'.");
+        if (!combinations.whyNoSearch().isEmpty()) {
+            tell("This nightly run only tests: " + combinations.whyNoSearch() + ".");
         }
         if (!options.subject().unserved().isEmpty()) {
             tell(options.subject().unservedWords());
@@ -424,7 +420,8 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
                 builder.environment().put(variable.getKey(), variable.getValue());
             }
         }
-        Process process = builder.redirectError(log.toFile()).start();
+        Process process =
+                builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
         running = process;
         if (stop.get()) {
             // If Ctrl-C came before `running` was set, the shutdown hook has not ended the test.

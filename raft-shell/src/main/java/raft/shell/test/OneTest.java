@@ -8,11 +8,9 @@ import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
-import raft.harness.judge.Gate;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
-import raft.harness.run.TestRun;
 import raft.harness.search.SubjectRun;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
@@ -76,14 +74,12 @@ final class OneTest {
 
     /**
      * @param root the folder of all runs
-     * @param searchGates see {@link TestRun.Control#searchGates}
      * @param isOver whether the run is not needed any more
      * @throws IOException if the run cannot be saved; the message is for the user
      */
     Results run(
             Path root,
             Duration checkTime,
-            List<Gate> searchGates,
             Consumer<String> progress,
             Stopping stop,
             BooleanSupplier isOver)
@@ -92,7 +88,7 @@ final class OneTest {
         supervision.checkTime = checkTime;
         supervision.progress = progress;
         supervision.stopRequested = () -> stop.isRequested() || isOver.getAsBoolean();
-        supervision.searchGates = searchGates;
+
         return run.run(subject.policyFor(settings), setup -> start(setup, stop), supervision);
     }
 

@@ -57,6 +57,7 @@ interface OptionGroups extends HelpText.Grouped {
                         "--rounds",
                         "--fail-fast",
                         "--no-shrink",
+                        "--continue",
                         "--jobs",
                         "--canary",
                         "--score",

@@ -55,7 +55,7 @@ final class ProgramTest {
         Double rate = given.rate();
         return new RequestedSettings(
                 new RequestedSettings.Clients(
-                        options.search == null ? given.workload() : requestedSettings.workload(),
+                        given.workload(),
                         rate != null && rate == 0 ? Double.valueOf(RATE_MIN) : rate,
                         given.count(),
                         given.timeout(),

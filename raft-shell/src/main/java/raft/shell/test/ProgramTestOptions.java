@@ -6,9 +6,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import raft.harness.plan.Chapter;
-import raft.shell.command.DurationOption;
-
-import java.time.Duration;
 
 /** The options of {@code test} that need {@code --bin}. */
 final class ProgramTestOptions {
@@ -21,29 +18,9 @@ final class ProgramTestOptions {
                     "with --bin: check your program against a chapter of the course (docs/course)")
     @Nullable Integer chapter;
 
-    @Option(
-            names = "--search",
-            hidden = true,
-            paramLabel = "DURATION",
-            converter = DurationOption.class,
-            description =
-                    "first search as 'raft search' does for this long, and"
-                            + " show a run that fails")
-    @Nullable Duration search;
-
-    /** A night adds this to the tests that it starts. */
-    @Option(names = "--in-night", hidden = true)
-    boolean isOfNight;
-
-    /** With this, a night shortens the test if its search has taken too long. */
-    @Option(names = "--test-ends-in", hidden = true, converter = DurationOption.class)
-    @Nullable Duration endsIn;
-
     /** Returns what is wrong with the options, or "". */
     String problem(boolean hasProgram) {
-        if (search != null && (search.isZero() || chapter != null)) {
-            return "--search needs a time above 0, and cannot be used with --chapter";
-        }
+
         if (!hasProgram) {
             return !maelstrom.arguments.isEmpty()
                     ? "unexpected argument '" + maelstrom.arguments.getFirst() + "'"

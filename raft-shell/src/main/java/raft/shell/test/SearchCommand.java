@@ -93,6 +93,13 @@ public final class SearchCommand
     boolean noShrink;
 
     @Option(
+            names = "--continue",
+            description =
+                    "go on where the last such search in --store has stopped, as a nightly run does"
+                            + " (docs/search.md)")
+    boolean continues;
+
+    @Option(
             names = "--time-limit",
             paramLabel = "DURATION",
             converter = SecondsOption.class,
@@ -209,7 +216,11 @@ public final class SearchCommand
         Subject subject = SubjectOptions.subject(choice);
         subject.prepare(choice.bin() == null ? List.of("n1") : List.of("n1", "n2", "n3"));
         SearchOptions options = options(subject, root, end);
-        try (Stopping stop = Stopping.of(subject, session, command.getErr(), () -> status)) {
+        // A nightly run ends its search with SIGTERM, and still needs the results.
+        try (Stopping stop =
+                continues
+                        ? new Stopping(session, () -> status)
+                        : Stopping.of(subject, session, command.getErr(), () -> status)) {
             SearchResult result;
             try (var console =
                     new SearchConsole(
@@ -265,8 +276,8 @@ public final class SearchCommand
 
     private SearchOptions options(Subject subject, Path root, Deadline end) {
         require(
-                !subject.mode().runsInMemory() || waive.waived().isEmpty(),
-                "--waive needs nodes in real time; leave it out");
+                !subject.choice().isSimulation() || waive.waived().isEmpty(),
+                "the lab's own node needs no --waive in the simulator; leave it out");
         require(
                 !subject.mode().runsInMemory() || maxOutage.limit() == null,
                 "--max-outage needs nodes with sockets in a search; leave it out, or use 'raft"
@@ -290,8 +301,11 @@ public final class SearchCommand
         options.shard = shards.shard;
         options.budget = budget();
         options.deadline = end;
+        options.isOfSeries = continues;
         options.jobs = isGiven("--jobs") ? jobs : 0;
-        options.shrinking = noShrink ? Duration.ZERO : null;
+        // The simulator shrinks after its budget, which a series must keep.
+        options.shrinking =
+                noShrink || (continues && subject.mode().runsInMemory()) ? Duration.ZERO : null;
         options.failsFast = shards.failFast;
         // A command that names its seeds gets exactly those.
         options.retries = Stream.of("--seed", "--count", "--shard").noneMatch(this::isGiven);

@@ -31,7 +31,6 @@ final class SearchConsole implements SearchListener, AutoCloseable {
     private final BooleanSupplier stopped;
     private final ProgressLine progress;
     private final OutputForm form;
-    private volatile String whyReal = "";
     private long nextProgressNanos = System.nanoTime();
 
     SearchConsole(CommandLine command, BooleanSupplier stopped, OutputForm form) {
@@ -96,16 +95,5 @@ final class SearchConsole implements SearchListener, AutoCloseable {
     @Override
     public void close() {
         progress.close();
-    }
-
-    @Override
-    public void usesRealTime(String reason) {
-        whyReal = reason;
-        SearchListener.super.usesRealTime(reason);
-    }
-
-    /** Returns why the search uses real time, or "". */
-    String whyReal() {
-        return whyReal;
     }
 }

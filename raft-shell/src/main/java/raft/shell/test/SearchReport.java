@@ -87,7 +87,7 @@ final class SearchReport {
     }
 
     /** Returns the findings of a search, its coverage, and its verdict. */
-    static List<String> conclusion(SearchResult result) throws IOException {
+    private static List<String> conclusion(SearchResult result) throws IOException {
         List<String> lines = new ArrayList<>();
         for (SavedFinding finding : result.folder().findings().read()) {
             String seeds = finding.count() > 1 ? ", in " + finding.count() + " seeds" : "";

@@ -15,7 +15,6 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SideBySideRunResults;
-import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.RequestedSettings;
@@ -24,21 +23,14 @@ import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
 import raft.harness.real.docker.engine.EngineException;
 import raft.harness.search.ReplayMetadataSaver;
-import raft.harness.search.SavedFinding;
 import raft.harness.search.SearchListener;
-import raft.harness.search.SearchOptions;
-import raft.harness.search.SearchResult;
-import raft.harness.search.SearchTotals;
 import raft.harness.search.course.Course;
-import raft.harness.search.engine.Search;
-import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.kept.KeptFindings;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
-import raft.harness.support.files.FileTools;
 import raft.harness.workload.Workloads;
 import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
@@ -64,7 +56,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** {@code ./raft test}: one run, from parameters to verdict. */
@@ -87,7 +78,6 @@ import java.util.stream.Stream;
         })
 public final class TestCommand
         implements Callable<Integer>, InSession, OptionGroups, ProjectFile.User {
-    private static final int SHORTENED_SECONDS_MIN = 10;
     private static final MaelstromOptions.Nodes USUAL_NODES =
             new MaelstromOptions.Nodes(5, List.of());
 
@@ -154,16 +144,11 @@ public final class TestCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    private final long begunNanos = System.nanoTime();
     private @Nullable Session session;
     private String fromFile = "";
 
     private boolean isLastTest;
-    private @Nullable SearchTotals searched;
 
-    private @Nullable TimeModesUsed searchTime;
-    private List<Gate> searchGates = List.of();
-    private List<AcceptedFinding> searchAccepted = List.of();
     private KeptFindings kept = KeptFindings.NONE;
     private volatile int status = ExitStatus.FAILURE;
 
@@ -223,10 +208,8 @@ public final class TestCommand
         }
     }
 
-    /** After its search, a night tests real containers in any case. */
     private Subject inChosenTime(Subject subject) throws IOException {
-        boolean staysReal = programs.isOfNight && subject.needsEngine();
-        return time.demandsVirtual() && !staysReal ? subject.inVirtualTime(this::tell) : subject;
+        return time.demandsVirtual() ? subject.inVirtualTime(this::tell) : subject;
     }
 
     private List<String> members(Subject subject) {
@@ -296,9 +279,6 @@ public final class TestCommand
             throws IOException, InterruptedException {
         long firstSeed =
                 seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed.number();
-        if (searchFinds(request, firstSeed, stop::isRequested)) {
-            return;
-        }
 
         for (int done = 0; done < testCount; done++) {
             if (testCount > 1) {
@@ -306,7 +286,7 @@ public final class TestCommand
             }
             isLastTest = done + 1 == testCount;
             status = ExitStatus.FAILURE;
-            OneTest test = plan(inTime(request), firstSeed + done);
+            OneTest test = plan(request, firstSeed + done);
             Results results = run(test, stop);
             ReplayMetadataSaver.keepOfTest(
                     test.request.subject(),
@@ -330,67 +310,6 @@ public final class TestCommand
         if (request.asked().faults().planFile() != null) {
             printer().printPassesOfPlan(testCount);
         }
-    }
-
-    /**
-     * Runs the search of {@code --search}. Returns whether it has printed findings, which replace
-     * the test.
-     */
-    private boolean searchFinds(TestRequest request, long firstSeed, BooleanSupplier stopped)
-            throws IOException, InterruptedException {
-        Duration budget = programs.search;
-        if (budget == null) {
-            return false;
-        }
-        // A search may use both kinds of time.
-        Subject subject =
-                time.demandsVirtual() ? subject(request.subject().choice()) : request.subject();
-
-        subject.prepare(request.members());
-        SearchOptions.Builder options = SearchConsole.options(subject, root());
-        options.firstSeed = firstSeed;
-        options.budget = budget;
-        options.mode = time.mode;
-        options.isOfNight = programs.isOfNight;
-        options.precedeTest(subject, request.asked(), request.members().size(), keepsSize());
-        SearchResult result;
-        try (var console = new SearchConsole(spec.commandLine(), stopped, output)) {
-            result = Search.run(subject, options.build(subject), console);
-            searchTime = TimeModesUsed.of(result, console.whyReal());
-        }
-        searched = result.totals();
-        List<SavedFinding> findings =
-                result.folder().findings().read().stream().filter(SavedFinding::hasRun).toList();
-        searchAccepted = result.accepted();
-        if (findings.isEmpty()) {
-            printer().tellWrapped(SearchReport.conclusion(result));
-            searchGates = result.failedGates();
-            if (result.clusters() != null && result.clusters().sample() != null) {
-                FileTools.deleteTree(result.clusters().sample().folder());
-            }
-            return false;
-        }
-        status = ExitStatus.VIOLATION;
-        if (output == OutputForm.JSON) {
-            printer()
-                    .printFindings(
-                            options.failsFast ? findings.subList(0, 1) : findings, result.totals());
-        } else {
-            SimOutput.printWrapped(spec.commandLine().getOut(), SearchReport.conclusion(result));
-        }
-        return true;
-    }
-
-    /** A search may overrun its budget, for example to shrink a plan. */
-    private TestRequest inTime(TestRequest request) {
-        if (programs.endsIn == null) {
-            return request;
-        }
-        long leftSeconds = programs.endsIn.minusNanos(System.nanoTime() - begunNanos).toSeconds();
-        Duration fitting = Duration.ofSeconds(Math.max(SHORTENED_SECONDS_MIN, leftSeconds));
-        return fitting.compareTo(settings(request, 1).time()) < 0
-                ? request.withTime(fitting)
-                : request;
     }
 
     private Path root() {
@@ -473,7 +392,7 @@ public final class TestCommand
                         && test.settings.time().toSeconds() >= 30;
         Results results =
                 !leavesRoom || testCount > 1
-                        ? test.run(root, checkTime, searchGates, this::tell, stop, () -> false)
+                        ? test.run(root, checkTime, this::tell, stop, () -> false)
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
@@ -481,7 +400,7 @@ public final class TestCommand
                 status == ExitStatus.VIOLATION && !programs.checksChapter() && !isReplay(test)
                         ? kept.covering(Path.of(results.run()))
                         : null;
-        printer().print(test, results, status, isLastTest, searched, accepted);
+        printer().print(test, results, status, isLastTest, accepted);
         if (status == ExitStatus.VIOLATION) {
             printer()
                     .printCaveats(
@@ -501,7 +420,7 @@ public final class TestCommand
             status = ExitStatus.UNKNOWN;
         }
         if (accepted != null) {
-            status = searchGates.isEmpty() ? ExitStatus.VALID : ExitStatus.UNKNOWN;
+            status = ExitStatus.VALID;
         }
         return results;
     }
@@ -518,21 +437,9 @@ public final class TestCommand
                 SideBySide.run(
                         (number, isOver) ->
                                 number == 0
-                                        ? first.run(
-                                                root,
-                                                checkTime,
-                                                searchGates,
-                                                this::tell,
-                                                stop,
-                                                isOver)
+                                        ? first.run(root, checkTime, this::tell, stop, isOver)
                                         : first.beside(number, keepsSize())
-                                                .run(
-                                                        root,
-                                                        checkTime,
-                                                        searchGates,
-                                                        _ -> {},
-                                                        stop,
-                                                        isOver),
+                                                .run(root, checkTime, _ -> {}, stop, isOver),
                         root,
                         Duration.ofSeconds(3),
                         SearchListener::machineLoad);
@@ -550,7 +457,7 @@ public final class TestCommand
     }
 
     private TestOutput printer() {
-        return new TestOutput(spec.commandLine(), session, output, searchTime, searchAccepted);
+        return new TestOutput(spec.commandLine(), session, output);
     }
 
     /** Adds the names of all faults to a command's help. */

@@ -24,9 +24,7 @@ import raft.harness.plan.Settings;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.CoverageSummary;
 import raft.harness.search.SavedFinding;
-import raft.harness.search.SearchTotals;
 import raft.harness.search.engine.MissedGoalExplainer;
-import raft.harness.search.engine.TimeModesUsed;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
@@ -50,30 +48,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * What {@code ./raft test} prints: results on standard output, and all else on standard error.
- *
- * @param searchTime of the search before the test, if there was one
- */
-record TestOutput(
-        CommandLine command,
-        @Nullable Session session,
-        OutputForm form,
-        @Nullable TimeModesUsed searchTime,
-        List<AcceptedFinding> searchAccepted) {
-    TestOutput(CommandLine command, @Nullable Session session, OutputForm form) {
-        this(command, session, form, null, List.of());
-    }
+/** What {@code ./raft test} prints: results on standard output, and all else on standard error. */
+record TestOutput(CommandLine command, @Nullable Session session, OutputForm form) {
 
     /** What follows the explanation: the report, the next commands, and the prompt. */
     private static final int COMMAND_LINES = 8;
 
     void tell(String line) {
         say(command.getErr(), line);
-    }
-
-    void tellWrapped(List<String> lines) {
-        TextLines.wrapEach(lines, columns()).forEach(this::tell);
     }
 
     /** Prints what limits a valid verdict. With JSON, it goes to standard error. */
@@ -137,22 +119,17 @@ record TestOutput(
 
     /**
      * @param status the exit status that the run leads to
-     * @param searched the search that came before the run
      */
     void print(
             OneTest test,
             Results results,
             int status,
             boolean isLastTest,
-            @Nullable SearchTotals searched,
             @Nullable AcceptedFinding accepted) {
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
-            ObjectNode json = json(results, searched, CoverageTotals.of(results.messages()));
-            if (searched != null && !results.signatures().isEmpty()) {
-                json.put("finding", results.signatures().getFirst().words());
-            }
+            ObjectNode json = json(results);
             if (accepted != null) {
                 json.putPOJO("accepted", accepted);
             }
@@ -161,10 +138,9 @@ record TestOutput(
             boolean listsGoals =
                     status == ExitStatus.VALID
                             && program != null
-                            && searched == null
                             && test.settings.members().size() > 1
                             && !results.faults().isEmpty();
-            printSummary(results, !listsGoals && searched == null);
+            printSummary(results, !listsGoals);
             ProgramAdvice advice =
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
@@ -203,7 +179,6 @@ record TestOutput(
                     && !subject.mode().runsInMemory()
                     && subject.choice().binArguments().isEmpty()
                     && isLastTest
-                    && searched == null
                     && test.settings.members().size() > 1
                     && results.operations() > 0
                     && test.settings.plan() == null) {
@@ -257,7 +232,13 @@ record TestOutput(
     }
 
     ObjectNode json(Results results) {
-        return json(results, null, CoverageTotals.of(results.messages()));
+        ObjectNode json = JsonMapper.shared().valueToTree(results);
+        addDiagnosis(json, diagnosedRun(results, command.getErr()));
+        CoverageTotals messages = CoverageTotals.of(results.messages());
+        if (messages.orNull() != null) {
+            json.set(CoverageTotals.FIELD, JsonMapper.shared().valueToTree(messages));
+        }
+        return json;
     }
 
     private static @Nullable DiagnosedRun diagnosedRun(Results results, PrintWriter err) {
@@ -301,38 +282,9 @@ record TestOutput(
         return !subject.choice().isOwnNode() && subject.choice().system() == null;
     }
 
-    private ObjectNode json(
-            Results results, @Nullable SearchTotals searched, CoverageTotals ofTest) {
-        ObjectNode json = JsonMapper.shared().valueToTree(results);
-        addDiagnosis(json, diagnosedRun(results, command.getErr()));
-        addTotals(json, searched, ofTest);
-        return json;
-    }
-
     private static void addDiagnosis(ObjectNode json, @Nullable DiagnosedRun diagnosedRun) {
         if (diagnosedRun != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(diagnosedRun.diagnosis()));
-        }
-    }
-
-    /**
-     * @param ofTest what the messages have shown after the search
-     */
-    private void addTotals(
-            ObjectNode json, @Nullable SearchTotals searched, CoverageTotals ofTest) {
-        if (searched != null) {
-            json.putPOJO("searchedTime", searchTime);
-            json.putPOJO("searchedAccepted", searchAccepted);
-            json.put("searchedFailures", searched.failureCount());
-        }
-        if (searched != null && searched.coverage() != null) {
-            json.put("searchedSeeds", searched.seedCount());
-            json.putPOJO("searchedSituations", searched.coverage().goals().byLabel());
-            json.putPOJO("searchedFaults", searched.provenFaults());
-        }
-        CoverageTotals messages = searched == null ? ofTest : searched.messages().plus(ofTest);
-        if (messages.orNull() != null) {
-            json.set(CoverageTotals.FIELD, JsonMapper.shared().valueToTree(messages));
         }
     }
 
@@ -356,16 +308,6 @@ record TestOutput(
                 .put("count", finding.count())
                 .put("repeat", finding.repeat())
                 .put("explain", finding.explain());
-    }
-
-    /** Prints one line of JSON for each finding of a search. The first has the totals. */
-    void printFindings(List<SavedFinding> findings, SearchTotals searched) {
-        for (int i = 0; i < findings.size(); i++) {
-            ObjectNode json = json(findings.get(i), command.getErr());
-            addTotals(json, i == 0 ? searched : null, CoverageTotals.NONE);
-            command.getOut().println(json);
-        }
-        command.getOut().flush();
     }
 
     /** Prints the results of two systems or images in one table. */

@@ -8,7 +8,6 @@ import raft.harness.subject.Subject;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -31,10 +30,6 @@ record TestRequest(
 
     TestRequest with(Subject other) {
         return new TestRequest(other, program, members, asked, repeated);
-    }
-
-    TestRequest withTime(Duration limit) {
-        return new TestRequest(subject, program, members, asked.withTime(limit), repeated);
     }
 
     TestRequest withPlanFile(Path file) {

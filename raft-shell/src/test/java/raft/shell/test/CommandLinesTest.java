@@ -57,7 +57,6 @@ final class CommandLinesTest {
         program("virtual", ",\"lab\":{\"steps\":true}", STEP);
         program("virtual-disk", ",\"lab\":{\"steps\":true,\"disk\":true}", STEP);
         Files.writeString(folder.resolve("plan.json"), "{\"schema\":3,\"faults\":[]}");
-        Files.copy(TABLE.resolveSibling("test-scenario.json"), folder.resolve("scenario.json"));
 
         assertOutcomes(TABLE);
     }

@@ -14,7 +14,7 @@ import java.util.List;
 
 final class KubernetesManifestTest {
     private static KubernetesManifest manifest(String... options) {
-        var job = new ShardJob("sim run", List.of(options), 2);
+        var job = new ShardJob("search", List.of(options), 2);
         return new KubernetesManifest(job, "lab:1", List.of(options));
     }
 

@@ -290,7 +290,7 @@ final class EpisodeFeeder implements ScenarioRunner.EpisodeSource {
      */
     private FaultPlan withSkews(FaultPlan plan, EpisodeSelectionInputs progress) {
         Set<FaultKind> possible = progress.capabilities().faults();
-        if (!options.isOfNight()
+        if (!options.isOfSeries()
                 || !faults.contains(FaultKind.CLOCK_DRIFT)
                 || !possible.contains(FaultKind.CLOCK_DRIFT)) {
             return plan;

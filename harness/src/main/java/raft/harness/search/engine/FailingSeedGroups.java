@@ -87,9 +87,9 @@ final class FailingSeedGroups {
                         failure.eventCount(),
                         seconds);
         FindingSignature signature = example.signature();
-        // Nothing shrinks the finding of a test, so it takes the shortest run.
+        // Without shrinking, the shortest run is the best example.
         Comparator<Example> bySize =
-                Comparator.comparingLong(one -> options.isOfTest() ? one.eventCount : 0);
+                Comparator.comparingLong(one -> options.shrinks() ? 0 : one.eventCount);
         examples.merge(
                 signature, example, BinaryOperator.minBy(bySize.thenComparingLong(Example::seed)));
         return counts.merge(signature, 1L, Long::sum);

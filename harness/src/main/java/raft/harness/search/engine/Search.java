@@ -72,6 +72,13 @@ public final class Search {
         } catch (IllegalArgumentException unknownName) {
             return String.valueOf(unknownName.getMessage());
         }
+        if (subject.mode().runsInMemory()
+                && !subject.choice().isOwnNode()
+                && !Collections.disjoint(
+                        options.waived(), Set.of(Promise.FRESH_READS, Promise.PROGRESS))) {
+            return "a search in the simulator cannot waive fresh-reads or progress; leave that out,"
+                    + " or use 'raft test'";
+        }
         String workload = Objects.requireNonNullElse(options.workload(), Scenario.REGISTER);
         String refusal = options.workload() == null ? "" : subject.whyNot(workload);
         return refusal.isEmpty()
@@ -90,7 +97,7 @@ public final class Search {
         CampaignFolder.Parameters parameters = parameters(subject, options);
         var duration = new SearchDuration(options);
         boolean isCounted = options.budget().isZero() && parameters.count() < Integer.MAX_VALUE;
-        if (!isCounted && !options.isOfTest()) {
+        if (!isCounted) {
             listener.tell(duration.forecast());
         }
         tellUnusedFaults(subject, options, listener);
@@ -133,17 +140,16 @@ public final class Search {
                             clusters,
                             loop.episodes(),
                             loop.accepted(),
-                            options.isOfTest()
-                                    ? List.of()
-                                    : AcceptedFinding.unused(
-                                            options.kept().acceptances(),
-                                            Stream.concat(
-                                                            loop.accepted().stream(),
-                                                            earlier.stillShowing().stream())
-                                                    .toList()));
+                            AcceptedFinding.unused(
+                                    options.kept().acceptances(),
+                                    Stream.concat(
+                                                    loop.accepted().stream(),
+                                                    earlier.stillShowing().stream())
+                                            .toList()));
 
             Map<String, Object> figures = new TreeMap<>(Map.of("cluster", subject.kind().label()));
             figures.put("outlines", loop.episodes().playedOutlines());
+            figures.put(TimeModesUsed.FIELD, TimeModesUsed.of(result, loop.whyReal()));
             figures.putAll(clusters == null ? Map.of() : clusters.statistics().figures());
             // A second Ctrl-C may end the last phase.
             folder.ended(result, figures);

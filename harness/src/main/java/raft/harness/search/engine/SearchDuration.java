@@ -49,7 +49,7 @@ final class SearchDuration {
             return STALL_GRACE.plus(lastEpisode(startSeconds));
         }
         // A night cannot make up for lost time.
-        return hasEvidence || options.isOfNight()
+        return hasEvidence || options.isOfSeries()
                 ? RunPool.GRACE
                 : RunPool.GRACE.plus(lastEpisode(startSeconds));
     }

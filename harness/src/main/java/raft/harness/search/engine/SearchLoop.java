@@ -39,6 +39,11 @@ interface SearchLoop extends AutoCloseable {
     /** Returns the accepted findings that have shown. */
     List<AcceptedFinding> accepted();
 
+    /** See {@link TimeModesUsed#whyReal}. */
+    default String whyReal() {
+        return "";
+    }
+
     default @Nullable WarmSearchResults clusters() {
         return null;
     }

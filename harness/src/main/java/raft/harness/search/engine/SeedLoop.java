@@ -164,7 +164,9 @@ final class SeedLoop implements SearchLoop {
 
     @Override
     public SearchTotals generate(Deadline budget) throws IOException, InterruptedException {
-        int jobs = options.jobs() > 0 ? options.jobs() : USUAL_JOBS;
+        int usualJobs =
+                options.isOfSeries() ? Runtime.getRuntime().availableProcessors() : USUAL_JOBS;
+        int jobs = options.jobs() > 0 ? options.jobs() : usualJobs;
         try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
             for (int i = 0; i < jobs; i++) {
                 workers.execute(() -> {
@@ -282,7 +284,7 @@ final class SeedLoop implements SearchLoop {
         FindingSignature signature = Objects.requireNonNull(result.signature());
         long count = findings.add(seed, scenario, result, seconds());
         // A night may have thousands of seeds that fail alike.
-        if (options.isOfTest() && count > 1) {
+        if (options.isOfSeries() && count > 1) {
             return;
         }
         listener.print("seed " + seed + ": " + signature.words());

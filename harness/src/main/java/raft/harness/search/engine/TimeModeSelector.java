@@ -51,6 +51,7 @@ final class TimeModeSelector implements AutoCloseable {
     private final RealTimeStartPolicy realStarts;
     private @Nullable EpisodeRateWatch watch;
     private @Nullable TrialMemory memory;
+    private String whyReal = "";
 
     /** What is worth remembering; see {@link TrialMemory.Entry#whyReal}. */
     private @Nullable String lesson;
@@ -79,16 +80,22 @@ final class TimeModeSelector implements AutoCloseable {
     }
 
     /**
-     * Returns the nodes under the scheduler, or null if they must run in real time.
+     * The nodes under the scheduler.
      *
+     * @param subject null if they must run in real time
+     * @param obstacle why they must; "" if there is no choice
+     */
+    record Scheduled(@Nullable Subject subject, String obstacle) {}
+
+    /**
      * @throws IOException if the user has demanded what is impossible
      */
-    static @Nullable Subject scheduled(
-            Subject subject, SearchOptions options, SearchListener listener) throws IOException {
+    static Scheduled scheduled(Subject subject, SearchOptions options, SearchListener listener)
+            throws IOException {
         if (subject.choice().run() == null
                 && !subject.needsEngine()
                 && !options.demandsVirtualTime()) {
-            return null;
+            return new Scheduled(null, "");
         }
         String obstacle = "";
         if (options.mode() == ExecutionMode.REAL) {
@@ -98,12 +105,18 @@ final class TimeModeSelector implements AutoCloseable {
         } else if (!options.demandsVirtualTime() || !subject.needsEngine()) {
             obstacle = subject.whyNotScheduled();
         }
+        return new Scheduled(
+                obstacle.isEmpty() ? subject.inVirtualTime(listener::tell) : null, obstacle);
+    }
 
-        if (obstacle.isEmpty()) {
-            return subject.inVirtualTime(listener::tell);
-        }
-        listener.usesRealTime(obstacle);
-        return null;
+    /** Tells the user why new storms run in real time. */
+    void announceRealTime(String reason) {
+        whyReal = reason;
+        listener.tell("the search uses real time, because " + reason);
+    }
+
+    String whyReal() {
+        return whyReal;
     }
 
     /**
@@ -248,7 +261,7 @@ final class TimeModeSelector implements AutoCloseable {
      */
     private Deadline trialEnd(Deadline budget, int trialCount) {
         return Deadline.after(
-                options.isOfNight()
+                options.isOfSeries()
                         ? Duration.ofMillis((long) (1e3 * virtualSecondsLeft(budget) / trialCount))
                         : HANG_TIME);
     }
@@ -276,7 +289,7 @@ final class TimeModeSelector implements AutoCloseable {
                                     + (trial.refusal().isEmpty() ? "" : ": " + trial.refusal());
             lesson = trial.isDear() ? "its run in virtual time failed" : null;
             leave(reason);
-        } else if (options.isOfNight() && !trial.cost().seemsEndless()) {
+        } else if (options.isOfSeries() && !trial.cost().seemsEndless()) {
             leave("its budget is too short for a trial of virtual time" + HINT);
         } else {
             leaveForGood(
@@ -321,7 +334,7 @@ final class TimeModeSelector implements AutoCloseable {
         String objection = watch == null ? "" : watch.look(clusters.running(), episodeCount);
         if (!objection.isEmpty()) {
             leaveForGood(objection);
-        } else if (options.isOfNight() && virtualSecondsLeft(clusters.budget()) < 0) {
+        } else if (options.isOfSeries() && virtualSecondsLeft(clusters.budget()) < 0) {
             leave("a nightly run also tests parallel threads");
         }
     }
@@ -359,7 +372,7 @@ final class TimeModeSelector implements AutoCloseable {
         pool.setMode(ExecutionMode.REAL);
         virtualStarts.finishAll();
         if (!listener.isStopped()) {
-            listener.usesRealTime(reason);
+            announceRealTime(reason);
         }
     }
 }

@@ -24,7 +24,10 @@ public record TimeModesUsed(
         String whyReal,
         double nodeSeconds,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FaultTotals virtualFaults) {
-    public static TimeModesUsed of(SearchResult result, String whyReal) {
+    /** Its field in the record of a search. */
+    public static final String FIELD = "time";
+
+    static TimeModesUsed of(SearchResult result, String whyReal) {
         WarmSearchResults clusters = result.clusters();
         // A search without clusters runs in memory, which is virtual time.
 

@@ -99,23 +99,29 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                         options.context().inSearch(),
                         options.maxOutage(),
                         listener::tell);
-        Subject scheduled = TimeModeSelector.scheduled(subject, options, listener);
+        TimeModeSelector.Scheduled virtual = TimeModeSelector.scheduled(subject, options, listener);
+        Subject scheduled = virtual.subject();
         ImageBuild.run(runner::buildImages, options.deadline());
         int size = options.nodes() > 0 || subject.takesAnySize() ? options.nodes() : FIXED_SIZE;
-        return new WarmClusterLoop(
-                runner,
-                scheduled == null
-                        ? null
-                        : new ProcessRunner(
-                                scheduled,
-                                options.root(),
-                                options.context().inSearch(),
-                                options.maxOutage(),
-                                listener::tell),
-                size,
-                options,
-                folder,
-                listener);
+        var loop =
+                new WarmClusterLoop(
+                        runner,
+                        scheduled == null
+                                ? null
+                                : new ProcessRunner(
+                                        scheduled,
+                                        options.root(),
+                                        options.context().inSearch(),
+                                        options.maxOutage(),
+                                        listener::tell),
+                        size,
+                        options,
+                        folder,
+                        listener);
+        if (!virtual.obstacle().isEmpty()) {
+            loop.time.announceRealTime(virtual.obstacle());
+        }
+        return loop;
     }
 
     /**
@@ -139,7 +145,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         this.rota = new ClusterShapeRotation(size);
         OutlinePosition start =
                 Objects.requireNonNullElse(
-                        options.isOfNight() ? OutlinePosition.read(options.root()) : null,
+                        options.isOfSeries() ? OutlinePosition.read(options.root()) : null,
                         new OutlinePosition(
                                 options.firstSeed(),
                                 options.shard().number(),
@@ -207,7 +213,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             throw new IOException(String.join("; ", reasons));
         }
         pool.keepOnly(result.runs());
-        if (options.isOfNight()) {
+        if (options.isOfSeries()) {
             agenda.position().write(options.root());
         }
         new FailureSaver(options, folder, triage).save(result);
@@ -241,7 +247,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         } else if (trial != null && trial.run() != null) {
             statistics.addTrial(trial.run());
         }
-        if (!options.isOfNight()) {
+        if (!options.isOfSeries()) {
             budget.postpone(spent);
         }
     }
@@ -476,6 +482,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                         time.policy().clusterWords(running()),
                         triage.isConfirming() ? ", confirming" : "",
                         left);
+    }
+
+    @Override
+    public String whyReal() {
+        return time.whyReal();
     }
 
     @Override

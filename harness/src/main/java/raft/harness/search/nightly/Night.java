@@ -1,16 +1,12 @@
 package raft.harness.search.nightly;
 
 import raft.harness.explain.report.Durations;
-import raft.harness.explain.report.SavedRun;
-import raft.harness.judge.Gate;
 import raft.harness.search.kept.AcceptedFinding;
-import raft.harness.support.files.ShellWords;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +27,7 @@ import java.util.stream.Collectors;
  */
 public final class Night {
     /** Extra time for a test to start and stop the cluster, check the history and save the run. */
-    private static final long GRACE_MILLIS = 10 * 60_000;
+    static final long GRACE_MILLIS = 10 * 60_000;
 
     /** A test that outlasts the budget by this much is stopped. */
     private static final long OVERTIME_MILLIS = 10_000;
@@ -56,7 +52,7 @@ public final class Night {
          * what it has printed until its end.
          *
          * @param arguments such as "test", "--seed", "5"
-         * @param log receives the command's standard error
+         * @param log the file to which the command's standard error is appended
          * @return the command's output and exit status
          * @throws IOException if the command cannot be started
          */
@@ -67,7 +63,23 @@ public final class Night {
     /**
      * @param exitStatus -1 if the command was stopped
      */
-    public record Finished(String output, int exitStatus) {}
+    public record Finished(String output, int exitStatus) {
+        /** Returns the results in its output. Each is a JSON object on one line. */
+        List<JsonNode> objects() {
+            List<JsonNode> found = new ArrayList<>();
+            for (String line : output.lines().toList()) {
+                try {
+                    JsonNode node = NightFolder.JSON.readTree(line);
+                    if (node.isObject()) {
+                        found.add(node);
+                    }
+                } catch (JacksonException e) {
+                    // This line is not a result.
+                }
+            }
+            return found;
+        }
+    }
 
     /** Follows a night, and can stop it. */
     public interface Observer {
@@ -251,7 +263,9 @@ public final class Night {
             if (last == null) {
                 return;
             }
-            boolean needsSearch = last.gap() != null && last.gap().unproven().contains(Gate.SEARCH);
+            boolean needsSearch =
+                    last.gap() != null
+                            && last.gap().unproven().contains(InconclusiveTestReason.SEARCH);
             TimePlanner.Lengths lengths = planner.repetition(cell, leftMillis(), needsSearch);
             if (lengths == null) {
                 return;
@@ -357,52 +371,11 @@ public final class Night {
 
     private List<NightRun> launch(PlannedTest planned, long allowedMillis)
             throws IOException, InterruptedException {
-        List<String> arguments = planned.arguments(options);
-        List<String> all = new ArrayList<>(arguments);
-        all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
-        if (planned.lengths().searchMillis() > 0 && !planned.cell().isSimulated()) {
-            all.addAll(
-                    List.of(
-                            "--test-ends-in",
-                            planner.endOfTest(planned.cell(), leftMillis()) + "ms"));
-        }
-        String repeat = ShellWords.lab(ShellWords.line(arguments));
-        Path log = folder.log(planned.name(), planned.round(), planned.repetition());
-        long hangsMillis =
-                3 * (planned.lengths().testMillis() + planned.lengths().searchMillis())
-                        + GRACE_MILLIS;
-        long begun = System.nanoTime();
-        List<JsonNode> printed = List.of();
-        boolean wasOverBudget = false;
-        String problem;
-        try {
-            Finished ended =
-                    launcher.launch(
-                            all, log, Duration.ofMillis(Math.min(allowedMillis, hangsMillis)));
-            printed =
-                    objects(ended.output()).stream()
-                            .filter(node -> !SavedRun.results(node).verdict().isEmpty())
-                            .toList();
-            wasOverBudget =
-                    ended.exitStatus() < 0 && allowedMillis < hangsMillis && leftMillis() <= 0;
-            problem =
-                    ended.exitStatus() < 0
-                            ? "the test exceeded its time limit and was killed"
-                            : "the test printed no results and ended with status "
-                                    + ended.exitStatus();
-        } catch (IOException e) {
-            problem = "the test could not be started: " + e.getMessage();
-        }
-        double wallSeconds = (System.nanoTime() - begun) / 1e9;
-        List<NightRun> runs = new ArrayList<>();
-        for (JsonNode one : printed) {
-            runs.add(
-                    planned.judged(
-                            one, log, runs.isEmpty() ? wallSeconds : 0, repeat, wasOverBudget));
-        }
-        if (runs.isEmpty()) {
-            runs.add(planned.failed(problem + ": " + lastLine(log), log, wallSeconds, repeat));
-        }
+        var turn =
+                new Turn(
+                        planned, options, folder, launcher, clockOf(planned.cell()), allowedMillis);
+        List<NightRun> runs = new ArrayList<>(turn.run());
+        boolean wasOverBudget = turn.wasOverBudget();
         // A resumed night or the next one repeats a test that was cut short.
         boolean wasCut = wasOverBudget || observer.stopRequested();
         List<NightRun> undecided =
@@ -418,39 +391,30 @@ public final class Night {
         if (wasOverBudget && runs.isEmpty()) {
             results.stoppedTest = planned.words();
             for (NightRun run : undecided) {
-                Retention.discard(folder, run);
+                Retention.discard(folder, Path.of(run.run()));
             }
         }
 
         return runs;
     }
 
-    private static List<JsonNode> objects(String output) {
-        List<JsonNode> found = new ArrayList<>();
-        for (String line : output.lines().toList()) {
-            try {
-                JsonNode node = NightFolder.JSON.readTree(line);
-                if (node.isObject()) {
-                    found.add(node);
-                }
-            } catch (JacksonException e) {
-                // This line is not a result. A result is a JSON object on one line.
+    private Turn.Clock clockOf(Cell cell) {
+        return new Turn.Clock() {
+            @Override
+            public long testMillisLeft() {
+                return planner.endOfTest(cell, leftMillis());
             }
-        }
-        return found;
-    }
 
-    private static String lastLine(Path log) {
-        try {
-            // Skip the hint about --help: it does not say why the test failed.
-            List<String> lines =
-                    Files.readAllLines(log, java.nio.charset.StandardCharsets.ISO_8859_1).stream()
-                            .filter(line -> !line.endsWith(" --help' shows all options"))
-                            .toList();
-            return lines.isEmpty() ? "its log is empty" : lines.getLast();
-        } catch (IOException e) {
-            return "it left no log";
-        }
+            @Override
+            public boolean isBudgetOver() {
+                return leftMillis() <= 0;
+            }
+
+            @Override
+            public boolean stopRequested() {
+                return observer.stopRequested();
+            }
+        };
     }
 
     private void measureScore() throws IOException, InterruptedException {
@@ -472,7 +436,7 @@ public final class Night {
                             folder.path().resolve("logs/score.log"),
                             Duration.ofMillis(4 * options.scoreMillis() + GRACE_MILLIS));
             List<JsonNode> tried =
-                    objects(ended.output()).stream()
+                    ended.objects().stream()
                             .filter(line ->
                                     line.path("seedCount").asInt(0) > 0
                                             && !line.path("benign").asBoolean(false))

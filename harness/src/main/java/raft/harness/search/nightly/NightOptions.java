@@ -43,19 +43,22 @@ public record NightOptions(
      * @param searches whether a test begins with a search, if there is time
      * @param leftOut the options that a test does not get, because it chooses them itself
      * @param unserved the workloads that the night leaves out, because it cannot serve them
+     * @param searchArguments the options that all its searches share
      */
     public record Tested(
             List<String> arguments,
             String identity,
             boolean searches,
             List<String> leftOut,
-            List<String> unserved) {
+            List<String> unserved,
+            List<String> searchArguments) {
         public static final Tested OWN_NODE =
-                new Tested(List.of(), "", false, List.of(), List.of());
+                new Tested(List.of(), "", false, List.of(), List.of(), List.of());
 
         public Tested {
             leftOut = Objects.requireNonNullElse(leftOut, List.of());
             unserved = Objects.requireNonNullElse(unserved, List.of());
+            searchArguments = Objects.requireNonNullElse(searchArguments, List.of());
         }
 
         /** Says which workloads the night leaves out, or returns "". */
@@ -130,6 +133,22 @@ public record NightOptions(
                 subject);
     }
 
+    /** Returns these options for other nodes. */
+    NightOptions with(Tested other) {
+        return new NightOptions(
+                matrix,
+                budgetMillis,
+                timeMillis,
+                rate,
+                seed,
+                roundsMax,
+                canaries,
+                scoreMillis,
+                shard,
+                source,
+                other);
+    }
+
     /** Returns the options of the same night on another shard. */
     NightOptions withShard(Shard other) {
         return new NightOptions(
@@ -148,22 +167,13 @@ public record NightOptions(
 
     /** Returns these options without the identity, whose paths differ between machines. */
     NightOptions anywhere() {
-        return new NightOptions(
-                matrix,
-                budgetMillis,
-                timeMillis,
-                rate,
-                seed,
-                roundsMax,
-                canaries,
-                scoreMillis,
-                shard,
-                source,
+        return with(
                 new Tested(
                         subject.arguments,
                         "",
                         subject.searches,
                         subject.leftOut,
-                        subject.unserved));
+                        subject.unserved,
+                        subject.searchArguments));
     }
 }

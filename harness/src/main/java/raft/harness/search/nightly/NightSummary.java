@@ -9,7 +9,6 @@ import raft.harness.faults.GoalCounts;
 import raft.harness.judge.CoverageGaps;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
-import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
@@ -282,7 +281,7 @@ public record NightSummary(
                         .sorted()
                         .forEach(label ->
                                 remarks.add(
-                                        label.equals(Gate.SEARCH)
+                                        label.equals(InconclusiveTestReason.SEARCH)
                                                 ? "No search on the cluster '%s' was conclusive."
                                                         .formatted(cluster)
                                                 : "No %s fault was proven on the cluster '%s'."

@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 
 import raft.harness.cluster.ClusterKind;
 import raft.harness.judge.FaultTotals;
-import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 
 import java.util.ArrayList;
@@ -98,10 +97,11 @@ final class NightVerdict {
         if (!other.cluster().equals(lacking.cluster())
                 || !(other.passed()
                         || gap(other).isAll()
-                        || (other.isOnlyPartial() && label.equals(Gate.SEARCH)))) {
+                        || (other.isOnlyPartial()
+                                && label.equals(InconclusiveTestReason.SEARCH)))) {
             return false;
         }
-        if (label.equals(Gate.SEARCH)) {
+        if (label.equals(InconclusiveTestReason.SEARCH)) {
             return other.searchedSeeds() > 0 && !gap(other).unproven().contains(label);
         }
         // A night on containers must prove its faults on real ones.

@@ -1,5 +1,7 @@
 package raft.harness.search.nightly;
 
+import com.google.common.base.Splitter;
+
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 
@@ -8,7 +10,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /** Converts the files that nightly runs of earlier releases have saved. */
@@ -62,11 +66,24 @@ final class OlderNight {
         }
     }
 
-    /** Returns whether the command that began {@code older} gives the options {@code now}. */
+    /**
+     * Returns whether the command that began {@code older} gives the options {@code now}. That
+     * version had no searches, and one combination for each item of {@code --faults}.
+     */
     static boolean isContinuedBy(NightOptions older, NightOptions now) {
-        return older.cells().size() == now.cells().size()
-                && now.matrix().containsAll(older.cells())
-                && now.with(older.matrix(), older.source()).equals(older);
+        return now.subject().identity().isEmpty()
+                && singleFaults(older.cells()).equals(singleFaults(now.cells()))
+                && now.with(older.matrix(), older.source()).with(older.subject()).equals(older);
+    }
+
+    private static Set<Cell> singleFaults(List<Cell> cells) {
+        Set<Cell> all = new HashSet<>();
+        for (Cell cell : cells) {
+            for (String fault : Splitter.on('+').split(cell.faults() + "+none")) {
+                all.add(new Cell(cell.workload(), fault, cell.cluster(), cell.nodes()));
+            }
+        }
+        return all;
     }
 
     /**

@@ -1,13 +1,19 @@
 package raft.harness.search.nightly;
 
+import com.google.common.collect.Iterables;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
-import raft.harness.search.engine.TimeModesUsed;
+import raft.harness.plan.Scenario;
+import raft.harness.search.SavedFinding;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.support.files.ShellWords;
 
 import tools.jackson.databind.JsonNode;
@@ -19,10 +25,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A nightly test that is about to run. This record builds the test's command line, and turns the
- * test's outcome into a {@link NightRun}.
+ * A nightly test that is about to run. This record builds the command lines of its search and its
+ * test, and turns their results into a {@link NightRun}.
  *
  * @param name {@link Cell#id}, or the name of a canary: a test that must find a planted bug
  * @param plantedBug the canary's bug, or null if the test is not a canary
@@ -42,99 +49,190 @@ record PlannedTest(
     }
 
     /**
-     * Returns the arguments for {@code ./raft}, except for the folder in which the run is saved.
+     * How its processes have ended.
+     *
+     * @param log their standard error
+     * @param command the last one; it repeats them if the results name no command
+     * @param wasCut whether the budget has stopped or shortened them
      */
-    List<String> arguments(NightOptions night) {
-        // A canary is always our own node.
-        List<String> subject =
-                plantedBug == null ? night.subject().arguments() : List.of("--bug", plantedBug);
-        List<String> arguments = new ArrayList<>(List.of("test"));
+    record Ending(Path log, double wallSeconds, String command, boolean wasCut) {}
+
+    /**
+     * Returns the arguments of the search for {@code ./raft}, except for its folder and its output.
+     */
+    List<String> searchArguments(NightOptions night) {
+        NightOptions.Tested tested = night.subject();
+        // The seeds of our own node choose their size, and it needs no waivers.
+        boolean isOwnSimulation = cell.isSimulated();
+        List<String> arguments = new ArrayList<>(List.of("search", "--continue"));
+        addCluster(arguments);
         ShellWords.add(
                 arguments,
-                "--cluster",
-                cell.isInContainers() || cell.isSimulated() ? cell.cluster() : null);
+                "--nodes",
+                isOwnSimulation || tested.leftOut().contains("--nodes") ? null : cell.nodes());
+        // A search chooses the keys of its registers itself.
+        ShellWords.add(
+                arguments,
+                "--workload",
+                cell.workload().equals(Scenario.REGISTER) ? null : cell.workload());
+        ShellWords.add(arguments, "--budget", Math.ceilDiv(lengths.searchMillis(), 1_000) + "s");
+        ShellWords.add(arguments, "--seed", seed);
+        List<String> shared = new ArrayList<>(tested.searchArguments());
+        if (isOwnSimulation) {
+            List.of("--waive", "--max-outage").forEach(option -> remove(option, shared));
+        }
+        arguments.addAll(shared);
+        return arguments;
+    }
+
+    /** The same for the test, whose clients send requests for so long. */
+    List<String> testArguments(NightOptions night, long testMillis) {
+        // A canary is always our own node.
+        List<String> subject =
+                new ArrayList<>(
+                        plantedBug == null
+                                ? night.subject().arguments()
+                                : List.of("--bug", plantedBug));
+        // After its search, a night tests real containers in any case.
+        if (lengths.searchMillis() > 0 && cell.isInContainers()) {
+            subject.remove("--virtual-time");
+        }
+        List<String> arguments = new ArrayList<>(List.of("test"));
+        addCluster(arguments);
         ShellWords.add(arguments, "--nodes", cell.nodes());
         ShellWords.add(arguments, "--workload", cell.workload());
         ShellWords.add(arguments, "--faults", cell.faults().replace('+', ','));
-        ShellWords.add(arguments, "--time-limit", lengths.testMillis() + "ms");
+        ShellWords.add(arguments, "--time-limit", testMillis + "ms");
         ShellWords.add(arguments, "--rate", night.rate());
         ShellWords.add(arguments, "--seed", seed);
-        ShellWords.add(
-                arguments,
-                "--search",
-                lengths.searchMillis() > 0 ? lengths.searchMillis() + "ms" : null);
-        if (lengths.searchMillis() > 0) {
-            arguments.add("--in-night");
-        }
         List<String> leftOut =
                 new ArrayList<>(plantedBug == null ? night.subject().leftOut() : List.of());
-        if (lengths.testMillis() < night.timeMillis()) {
+        if (testMillis < night.timeMillis()) {
             leftOut.remove("--time-limit");
         }
-        for (String option : leftOut) {
-            arguments.subList(arguments.indexOf(option), arguments.indexOf(option) + 2).clear();
-        }
+        leftOut.forEach(option -> remove(option, arguments));
         arguments.addAll(subject);
         return arguments;
     }
 
-    /**
-     * Returns the result of a test that printed no results.
-     *
-     * @param log the test's standard error
-     */
-    NightRun failed(String reason, Path log, double wallSeconds, String repeat) {
-        ObjectNode results =
-                NightFolder.JSON.createObjectNode().put("verdict", Outcome.ERROR.label());
+    private void addCluster(List<String> arguments) {
+        ShellWords.add(
+                arguments,
+                "--cluster",
+                cell.isInContainers() || cell.isSimulated() ? cell.cluster() : null);
+    }
+
+    /** Removes an option and its value, if the list has them. */
+    private static void remove(String option, List<String> arguments) {
+        int at = arguments.indexOf(option);
+        if (at >= 0) {
+            arguments.subList(at, at + 2).clear();
+        }
+    }
+
+    /** Returns the record of a search or a test that has left no results. */
+    NightRun failed(String reason, FinishedSearch search, Ending ending) {
+        return ofTest(results(Outcome.ERROR, reason), search, ending);
+    }
+
+    /** Returns the record of a search after which there was no time for the test. */
+    NightRun withoutTest(FinishedSearch search, Ending ending) {
+        return ofTest(
+                results(Outcome.INSUFFICIENT_EVIDENCE, "the search has left no time for the test"),
+                search,
+                ending);
+    }
+
+    private static JsonNode results(Outcome verdict, String reason) {
+        ObjectNode results = NightFolder.JSON.createObjectNode().put("verdict", verdict.label());
         results.putArray("reasons").add(reason);
-        return judged(results, log, wallSeconds, repeat, false);
+        return results;
     }
 
     /**
-     * Returns the result of a test that printed results.
-     *
-     * @param log the test's standard error
-     * @param repeat the command that repeats the test; used only if the results contain none
+     * @param printed the JSON output of the test
      */
-    NightRun judged(JsonNode printed, Path log, double wallSeconds, String repeat, boolean wasCut) {
+    NightRun ofTest(JsonNode printed, FinishedSearch search, Ending ending) {
         Results results = SavedRun.results(printed);
-        PrintedSearchTotals search = PrintedSearchTotals.of(printed);
+        JsonNode messages = printed.path(CoverageTotals.FIELD);
+        JsonNode accepted = printed.path("accepted");
+        var shown =
+                new Shown(
+                        results,
+                        results.run(),
+                        null,
+                        DiagnosisSummary.of(printed.path("diagnosis")),
+                        messages.isObject()
+                                ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
+                                : CoverageTotals.NONE,
+                        accepted.isObject() && plantedBug == null
+                                ? NightFolder.JSON.treeToValue(accepted, AcceptedFinding.class)
+                                : null);
+        return record(shown, search, ending);
+    }
+
+    NightRun ofFinding(SavedFinding finding, FinishedSearch search, Ending ending) {
+        Path run = finding.evidence();
+        var shown =
+                new Shown(
+                        new SavedRun(run).results(),
+                        run.toString(),
+                        finding,
+                        DiagnosisSummary.of(run),
+                        CoverageTotals.NONE,
+                        null);
+        return record(shown, search, ending);
+    }
+
+    /**
+     * What one run has shown.
+     *
+     * @param run its folder, or ""
+     * @param finding null unless it is a run of the search, which has chosen its settings
+     * @param accepted covers its violation, or null
+     */
+    private record Shown(
+            Results results,
+            String run,
+            @Nullable SavedFinding finding,
+            @Nullable DiagnosisSummary diagnosis,
+            CoverageTotals messages,
+            @Nullable AcceptedFinding accepted) {}
+
+    private NightRun record(Shown shown, FinishedSearch search, Ending ending) {
+        Results results = shown.results;
+        SavedFinding finding = shown.finding;
         double seconds = Math.max(0, results.seconds());
-        // The run of a finding is a part of its search, which has chosen its settings.
-        boolean isOfSearch = search.signature() != null;
         Optional<RunParameters> saved =
-                Optional.of(results.run())
+                Optional.of(shown.run)
                         .filter(run -> !run.isEmpty())
                         .map(run -> new SavedRun(Path.of(run)).parameters())
                         .filter(test -> test.nodes() > 0);
         List<String> families = saved.map(RunParameters::faults).orElse(List.of());
-        Map<String, Long> situations = new LinkedHashMap<>(search.searchedSituations());
+        Map<String, Long> situations = new LinkedHashMap<>(search.situations());
         // The search has counted its own runs, but the simulation records a finding in a further
         // one.
-        if (!isOfSearch || cell.isSimulated()) {
+        if (finding == null || cell.isSimulated()) {
             results.situations().forEach((goal, count) -> situations.merge(goal, count, Long::sum));
         }
-        DiagnosisSummary diagnosis = DiagnosisSummary.of(printed.path("diagnosis"));
-        boolean wasShortened =
-                lengths.searchMillis() > 0
-                        && !isOfSearch
-                        && !cell.isSimulated()
-                        && saved.filter(test -> test.timeMillis() < lengths.testMillis())
-                                .isPresent();
-        TimeModesUsed time = search.searchedTime();
-        FaultTotals virtual =
-                time == null || time.virtualFaults() == null
-                        ? FaultTotals.NONE
-                        : time.virtualFaults();
-        FaultTotals searched = search.searchedFaults().minus(virtual);
+        FaultTotals virtual = search.virtualFaults();
+        FaultTotals searched = search.totals().provenFaults().minus(virtual);
+        FindingSignature signature =
+                finding != null
+                        ? finding.signature()
+                        : Iterables.getFirst(results.signatures(), null);
+        String shortfall = finding == null ? search.shortfall() : null;
+        Outcome own = finding != null ? Outcome.VIOLATION : Outcome.of(results.verdict());
+        Outcome verdict =
+                shortfall != null && own == Outcome.VALID ? Outcome.INSUFFICIENT_EVIDENCE : own;
         return new NightRun(
-                results.verdict(),
+                verdict.label(),
                 Math.max(0, results.operations()),
                 seconds,
-                results.run(),
+                shown.run,
                 name,
                 saved.map(RunParameters::workload).orElse(cell.workload()),
-                !isOfSearch
+                finding == null
                         ? cell.faults()
                         : families.isEmpty() ? "none" : String.join("+", families),
                 cell.cluster(),
@@ -142,37 +240,39 @@ record PlannedTest(
                 round,
                 saved.map(RunParameters::seed).orElse(seed),
                 plantedBug,
-                wallSeconds,
+                ending.wallSeconds,
                 seconds > 0 ? results.succeeded() / seconds : 0,
                 results.availability().longestUnavailableMillis(),
                 results.explanation(),
-                results.objections(),
+                Stream.concat(results.objections().stream(), Stream.ofNullable(shortfall)).toList(),
                 false,
-                results.repeat().isEmpty() ? repeat : results.repeat(),
-                NightRun.explain(results.run(), log),
-                search.searchedSeeds(),
-                search.messageTotals(),
-                search.finding(),
+                finding != null
+                        ? finding.repeat()
+                        : results.repeat().isEmpty() ? ending.command : results.repeat(),
+                NightRun.explain(shown.run, ending.log),
+                search.totals().seedCount(),
+                search.totals().messages().plus(shown.messages).orNull(),
+                finding != null
+                        ? finding.title()
+                        : search.time() == null || signature == null ? null : signature.words(),
                 situations,
-                isOfSearch
-                        ? search.signature()
-                        : results.signatures().stream().findFirst().orElse(null),
-                search.preconditions(),
-                Math.max(
-                        search.count(),
-                        results.verdict().equals(Outcome.VIOLATION.label()) ? 1 : 0),
-                isOfSearch ? searched : searched.plus(results.provenFaults()),
+                signature,
+                finding == null ? List.of() : finding.preconditions(),
+                finding != null ? finding.count() : own == Outcome.VIOLATION ? 1 : 0,
+                finding != null ? searched : searched.plus(results.provenFaults()),
                 repetition,
-                InconclusiveTestReason.of(results, search),
-                search.searchedTime(),
-                diagnosis == null || plantedBug != null
-                        ? diagnosis
-                        : diagnosis.withCauseOf(Path.of(results.run())),
+                finding != null
+                        ? null
+                        : InconclusiveTestReason.of(results, shown.accepted != null, search),
+                search.time(),
+                shown.diagnosis == null || plantedBug != null
+                        ? shown.diagnosis
+                        : shown.diagnosis.withCauseOf(Path.of(shown.run)),
                 program,
                 null,
-                plantedBug == null ? search.accepted() : null,
-                search.searchedAccepted(),
+                shown.accepted,
+                search.accepted(),
                 virtual.byFamily().isEmpty() ? null : virtual,
-                wasCut || wasShortened);
+                ending.wasCut);
     }
 }

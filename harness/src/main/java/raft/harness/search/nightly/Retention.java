@@ -50,7 +50,7 @@ public final class Retention {
      */
     static NightRun afterTest(NightFolder night, NightRun run, List<NightRun> before)
             throws IOException {
-        if (run.isCanary() || !isInside(run, night.path())) {
+        if (run.isCanary() || !isInside(Path.of(run.run()), night.path())) {
             return run;
         }
         List<NightRun> alike =
@@ -60,7 +60,7 @@ public final class Retention {
         if (run.isValid() && !alike.isEmpty()) {
             thin(Path.of(run.run()));
         } else if (!run.isValid() && isSurplus(run, alike)) {
-            discard(night, run);
+            discard(night, Path.of(run.run()));
             return run.representedBy(alike.getFirst());
         } else if (run.isValid() && ClusterKind.ofLabel(run.cluster()).isSimulation()) {
             for (String name : TRACES) {
@@ -86,10 +86,10 @@ public final class Retention {
         }
     }
 
-    /** Deletes the folder of a test that has just ended. */
-    static void discard(NightFolder night, NightRun run) throws IOException {
+    /** Deletes the folder of a run that has just ended. */
+    static void discard(NightFolder night, Path run) throws IOException {
         if (isInside(run, night.path())) {
-            FileTools.deleteTree(Path.of(run.run()));
+            FileTools.deleteTree(run);
         }
     }
 
@@ -97,9 +97,9 @@ public final class Retention {
      * Nothing outside the night's folder may be deleted, even if a run's recorded path points
      * there.
      */
-    private static boolean isInside(NightRun run, Path night) {
-        Path folder = Path.of(run.run()).toAbsolutePath().normalize();
-        return !run.run().isEmpty()
+    private static boolean isInside(Path run, Path night) {
+        Path folder = run.toAbsolutePath().normalize();
+        return !run.toString().isEmpty()
                 && folder.startsWith(night.toAbsolutePath().normalize())
                 && Files.isDirectory(folder);
     }
@@ -132,7 +132,7 @@ public final class Retention {
         int removed = 0;
         for (Path night : nights.subList(0, Math.max(0, nights.size() - nightsKept))) {
             for (NightRun run : NightFolder.at(night).done()) {
-                if (isExpendable(run) && isInside(run, night)) {
+                if (isExpendable(run) && isInside(Path.of(run.run()), night)) {
                     FileTools.deleteTree(Path.of(run.run()));
                     removed++;
                 }

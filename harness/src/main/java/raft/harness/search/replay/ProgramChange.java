@@ -164,7 +164,7 @@ public record ProgramChange(State state, List<String> parts) {
     }
 
     /** Returns the evidence of a change, as a clause for the user, or "" if there is none. */
-    private static String evidence(Path scenario, Showed showed, ProgramFiles now) {
+    static String evidence(Path scenario, Showed showed, ProgramFiles now) {
         if (now.fingerprint().isEmpty()) {
             return "";
         }

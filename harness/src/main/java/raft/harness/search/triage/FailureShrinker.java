@@ -265,7 +265,7 @@ public final class FailureShrinker {
         return String.format(
                 Locale.ROOT,
                 "%s in %.1f s",
-                Shrinker.count(finding.faults().size(), "fault"),
+                Shrinker.count(finding.run().results().faults().size(), "fault"),
                 finding.run().results().seconds());
     }
 }

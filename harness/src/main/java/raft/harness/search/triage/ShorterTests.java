@@ -33,8 +33,9 @@ final class ShorterTests {
         this.player = player;
         this.original = finding.scenario().plan().faults();
         this.originalTime = Duration.ofNanos(finding.run().scenario().runNanos());
-        long failedMillis = (long) (1e3 * finding.run().results().seconds());
-        this.tailMillis = TAIL_MILLIS_MIN + Math.max(0, failedMillis - endMillis(original));
+
+        this.tailMillis =
+                TAIL_MILLIS_MIN + Math.max(0, finding.shownMillis() - endMillis(original));
     }
 
     RunPool.Work work(FaultPlan part) {

@@ -122,7 +122,7 @@ final class SearchTest {
     @Test
     void aLimitedSearchUsesOnlyThoseFaultsAndRepeatsByFile() throws Exception {
         SearchResult result = search(withMajority("1"), options -> options.faults = "pause");
-        Path file = CampaignFolder.newestFailure(root).scenarioInsteadOfSeed();
+        Path file = CampaignFolder.newestFailure(root).testCase();
 
         assertThat(result.failures().getFirst().repeat()).contains(file.getFileName().toString());
         assertThat(ScenarioFile.read(file).plan().faults())

@@ -1,7 +1,6 @@
 package raft.harness.search.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,11 +166,8 @@ final class SeedSearchTest {
     }
 
     @Test
-    void aSearchCannotPlayAPlanInMemoryOrUseFaultsThatNoNodeHas() {
+    void aSearchCannotUseFaultsThatNoNodeHas() {
         Subject right = TestSubjects.ownNode(null);
-        assertThatThrownBy(
-                        () -> search(right, options -> options.plan = project.resolve("plan.json")))
-                .hasMessageContaining("run it with 'raft test --plan'");
 
         var options = new SearchOptions.Builder(root);
         assertThat(Search.whyNot(right, options.build(right))).isEmpty();

@@ -519,7 +519,9 @@ final class NightTest {
     void aNightContinuesTheOutlinesOfTheLastOneWithTheSameNodes() throws Exception {
         List<Integer> firstTurns = new ArrayList<>();
         for (String nodes : List.of("one", "one", "other")) {
-            var subject = new NightOptions.Tested(List.of(), nodes, true, List.of(), List.of());
+            var subject =
+                    new NightOptions.Tested(
+                            List.of(), nodes, true, List.of(), List.of(), List.of());
             run(
                     new NightOptions(
                             CELLS.subList(0, 1),
@@ -534,11 +536,14 @@ final class NightTest {
                             "",
                             subject),
                     (arguments, _, _) -> {
+                        if (!FakeSearch.isOne(arguments)) {
+                            return launch(arguments);
+                        }
                         Path runs = Path.of(arguments.get(arguments.indexOf("--store") + 1));
                         firstTurns.add(
                                 OutlinePosition.read(runs).turns().getOrDefault("read/3", 0));
                         new OutlinePosition(1, 1, 1, Map.of("read/3", 7)).write(runs);
-                        return launch(arguments);
+                        return new FakeSearch(arguments).ended();
                     });
         }
 
@@ -547,19 +552,25 @@ final class NightTest {
 
     @Test
     void aFindingIsListedOnceAndTheSituationsAddUp() throws Exception {
-        String finding =
-                "{\"verdict\":\"violation\",\"finding\":\"%s\",\"searchedSituations\":{%s}}\n";
+        NightOptions options = options("", 1).with(FakeSearch.SEARCHING);
+        String stall = "{\"rule\":\"liveness\",\"kind\":\"stall\"}";
         run(
-                options("", 1),
-                (_, _, _) -> new Night.Finished(finding.formatted("a stall", "\"restart\":2"), 1));
+                options,
+                (arguments, _, _) -> {
+                    var search = new FakeSearch(arguments).reached(Map.of("restart", 2L));
+                    search.found(stall);
+                    return search.ended();
+                });
+
         NightSummary second =
                 run(
-                        options("", 1),
-                        (_, _, _) ->
-                                new Night.Finished(
-                                        finding.formatted("a stall", "\"restart\":0,\"snapshot\":3")
-                                                + finding.formatted("a crash", ""),
-                                        1));
+                        options,
+                        (arguments, _, _) -> {
+                            var search = new FakeSearch(arguments).reached(Map.of("snapshot", 3L));
+                            search.found(stall);
+                            search.found("{\"rule\":\"no crash\",\"kind\":\"crash\"}");
+                            return search.ended();
+                        });
         assertThat(second.line()).contains("1 new failure, 1 known");
         assertThat(second.situations()).containsEntry("snapshot", 12L);
         assertThat(root.resolve("nightly").resolve(second.night()).resolve("index.html"))

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** The files of a night say what has happened, also if the night went wrong. */
 @Tag("slow")
@@ -78,22 +77,39 @@ final class NightTrustTest {
         return night(3_600_000, rounds, launcher);
     }
 
-    /** Saves a run as a search does, and returns its line of JSON. */
-    private Night.Finished crash(String place) throws IOException {
-        Path run =
-                Files.createTempDirectory(
-                        Files.createDirectories(folder.resolve("runs/retries")), "run");
-        Files.writeString(run.resolve("report.html"), "");
-        Files.writeString(
-                run.resolve("test.json"),
-                "{\"workload\":\"retries\",\"nodes\":3,\"seed\":77,\"faults\":[\"kill\"]}");
-        String line =
-                """
-                {"verdict":"violation","run":"%s","finding":"a crash","count":5,"repeat":"replay %1$s",\
-                "signature":{"rule":"no crash","kind":"crash","place":"%s"}}
-                """
-                        .formatted(run, place);
-        return new Night.Finished(line, 1);
+    /** Runs a night whose searches the launcher plays. All its tests are valid. */
+    private NightSummary searches(int rounds, Night.Launcher search) throws Exception {
+        return night(
+                searching(CELLS, 3_600_000, rounds),
+                (arguments, log, limit) ->
+                        FakeSearch.isOne(arguments)
+                                ? search.launch(arguments, log, limit)
+                                : new Night.Finished(VALID, 0));
+    }
+
+    private static NightOptions searching(List<Cell> cells, long budgetMillis, int rounds) {
+        return new NightOptions(
+                cells,
+                budgetMillis,
+                1_000,
+                10,
+                42,
+                rounds,
+                List.of(),
+                0,
+                Shard.ALL,
+                "",
+                FakeSearch.SEARCHING);
+    }
+
+    private static String crashIn(String place) {
+        return "{\"rule\":\"no crash\",\"kind\":\"crash\",\"place\":\"" + place + "\"}";
+    }
+
+    private static Night.Finished crash(List<String> arguments, String place) throws IOException {
+        var search = new FakeSearch(arguments);
+        search.found(crashIn(place));
+        return search.ended();
     }
 
     @Test
@@ -184,25 +200,15 @@ final class NightTrustTest {
 
     @Test
     void aTestThatTheBudgetStopsIsNoFailureAndLeavesNoRun() throws Exception {
-        var searches = new NightOptions.Tested(List.of(), "", true, List.of(), List.of());
-        var options =
-                new NightOptions(
-                        CELLS.subList(0, 1),
-                        1,
-                        1_000,
-                        10,
-                        42,
-                        1,
-                        List.of(),
-                        0,
-                        Shard.ALL,
-                        "",
-                        searches);
+        NightOptions options = searching(CELLS.subList(0, 1), 1, 1);
 
         NightSummary summary =
                 night(
                         options,
-                        (_, _, _) -> {
+                        (arguments, _, _) -> {
+                            if (FakeSearch.isOne(arguments)) {
+                                return new FakeSearch(arguments).ended();
+                            }
                             Thread.sleep(2);
                             Path run = Files.createDirectories(folder.resolve("runs/register/cut"));
                             return new Night.Finished(
@@ -217,13 +223,14 @@ final class NightTrustTest {
 
     @Test
     void aNewCrashIsNotKnownFromAnOldOne() throws Exception {
-        night(1, (_, _, _) -> crash("KeyError in node.py apply()"));
+        searches(1, (arguments, _, _) -> crash(arguments, "KeyError in node.py apply()"));
 
         NightSummary second =
-                night(
+                searches(
                         1,
                         (arguments, _, _) ->
                                 crash(
+                                        arguments,
                                         arguments.contains("set")
                                                 ? "KeyError in node.py restore()"
                                                 : "KeyError in node.py apply()"));
@@ -236,17 +243,18 @@ final class NightTrustTest {
 
     @Test
     void aFewRunsOfAFindingStayAndTheOthersAreCounted() throws Exception {
-        night(1, (_, _, _) -> crash("here"));
+        searches(1, (arguments, _, _) -> crash(arguments, "here"));
         Path lastNight = folder;
 
-        night(3, (_, _, _) -> crash("here"));
+        searches(3, (arguments, _, _) -> crash(arguments, "here"));
 
         assertThat(folder.resolve("runs/retries").toFile().list()).hasSize(3);
         assertThat(lastNight.resolve("runs/retries").toFile().list()).hasSize(3);
         assertThat(ended)
                 .hasSize(12)
                 .allMatch(run ->
-                        Files.isDirectory(Path.of(run.repeat().substring("replay ".length()))));
+                        Files.isDirectory(
+                                Path.of(run.repeat().substring("./raft replay ".length()))));
         assertThat(folder.resolve("index.html"))
                 .content()
                 .contains("In 12 of 12 tests, with 60 seeds. Runs kept: 3.");
@@ -254,13 +262,14 @@ final class NightTrustTest {
 
     @Test
     void onlyOneLargeSimulatedRunOfAFindingStays() throws Exception {
-        night(
+        searches(
                 1,
-                (_, _, _) -> {
-                    Night.Finished found = crash("here");
-                    String run = NightFolder.JSON.readTree(found.output()).path("run").asString();
-                    Files.write(Path.of(run, "messages.jsonl"), new byte[2_000_000]);
-                    return found;
+                (arguments, _, _) -> {
+                    var search = new FakeSearch(arguments);
+                    Files.write(
+                            search.found(crashIn("here")).resolve("messages.jsonl"),
+                            new byte[2_000_000]);
+                    return search.ended();
                 });
 
         assertThat(folder.resolve("runs/retries").toFile().list()).hasSize(1);
@@ -268,7 +277,7 @@ final class NightTrustTest {
 
     @Test
     void aFindingIsLabelledAsItsSavedRun() throws Exception {
-        night(1, (_, _, _) -> crash("here"));
+        searches(1, (arguments, _, _) -> crash(arguments, "here"));
 
         assertThat(folder.resolve("index.html"))
                 .content()
@@ -278,12 +287,12 @@ final class NightTrustTest {
     @Test
     void thePageSaysWhatWasFoundAndThenWhichFaultsWereProven() throws Exception {
         NightSummary summary =
-                night(
+                searches(
                         1,
                         (arguments, _, _) ->
                                 arguments.contains("set")
-                                        ? crash("here")
-                                        : new Night.Finished(VALID, 0));
+                                        ? crash(arguments, "here")
+                                        : new FakeSearch(arguments).ended());
 
         assertThat(summary.provenFaults().get("sim").byFamily().get("clock").count()).isEqualTo(6);
         assertThat(folder.resolve("index.html"))
@@ -299,14 +308,14 @@ final class NightTrustTest {
 
     @Test
     void afterAValidNightAFindingHasComeBack() throws Exception {
-        night(1, (_, _, _) -> crash("here"));
+        searches(1, (arguments, _, _) -> crash(arguments, "here"));
         night(1, (_, _, _) -> new Night.Finished(VALID, 0));
         assertThat(folder.resolve("index.html"))
                 .content()
                 .containsSubsequence(
                         "Since the last nightly run", "No longer seen", "a crash: here");
 
-        NightSummary summary = night(1, (_, _, _) -> crash("here"));
+        NightSummary summary = searches(1, (arguments, _, _) -> crash(arguments, "here"));
 
         assertThat(summary.exitStatus()).isEqualTo(1);
         assertThat(summary.line()).contains("1 new failure, 0 known; 1 came back");
@@ -338,30 +347,20 @@ final class NightTrustTest {
 
     @Test
     void whatACutTestHasFinishedIsKeptButMakesNoNightValid() throws Exception {
-        var searches = new NightOptions.Tested(List.of(), "", true, List.of(), List.of());
-        var options =
-                new NightOptions(
-                        CELLS.subList(0, 1),
-                        1,
-                        1_000,
-                        10,
-                        42,
-                        1,
-                        List.of(),
-                        0,
-                        Shard.ALL,
-                        "",
-                        searches);
+        NightOptions options = searching(CELLS.subList(0, 1), 1, 1);
 
         NightSummary summary =
                 night(
                         options,
-                        (_, _, _) -> {
+                        (arguments, _, _) -> {
+                            if (FakeSearch.isOne(arguments)) {
+                                return new FakeSearch(arguments).ended();
+                            }
                             Thread.sleep(2);
                             Path run = Files.createDirectories(folder.resolve("runs/register/cut"));
                             String line =
 """
-{"verdict":"unknown","operations":10260,"searchedSeeds":9,"run":"%s"}
+{"verdict":"unknown","operations":10260,"run":"%s"}
 """
                                             .formatted(run);
                             return new Night.Finished(line, -1);
@@ -376,15 +375,17 @@ final class NightTrustTest {
     void faultsInVirtualTimeAreCountedApart() throws Exception {
         String line =
 """
-{"verdict":"valid","searchedFaults":{"kill":{"count":5,"millis":50},"disk":{"count":1,"millis":9}},\
-"searchedTime":{"virtual":true,"real":true,"whyReal":"","nodeSeconds":1,\
+{"provenFaults":{"kill":{"count":5,"millis":50},"disk":{"count":1,"millis":9}},\
+"time":{"virtual":true,"real":true,"whyReal":"","nodeSeconds":1,\
 "virtualFaults":{"kill":{"count":4,"millis":40},"disk":{"count":1,"millis":9}}}}
 """;
 
-        NightSummary summary = night(1, (_, _, _) -> new Night.Finished(line, 0));
+        NightSummary summary =
+                searches(1, (arguments, _, _) -> new FakeSearch(arguments).ended(line, 0));
 
         assertThat(summary.provenFaults().get("sim").byFamily())
-                .isEqualTo(Map.of("kill", new FaultTotals.Total(4, 40)));
+                .containsEntry("kill", new FaultTotals.Total(4, 40))
+                .doesNotContainKey("disk");
         assertThat(summary.provenFaults().get("sim in virtual time").byFamily())
                 .containsEntry("kill", new FaultTotals.Total(16, 160))
                 .containsKey("disk");

@@ -19,7 +19,8 @@ final class TimePlannerTest {
 
     /** Plans the first round on a machine whose clusters take this long to start and stop. */
     private static List<Lengths> round(long minutes, long overheadMillis, boolean mayShorten) {
-        var searches = new NightOptions.Tested(List.of(), "", true, List.of(), List.of());
+        var searches =
+                new NightOptions.Tested(List.of(), "", true, List.of(), List.of(), List.of());
         long left = minutes * 60_000;
         var planner =
                 new TimePlanner(

@@ -9,7 +9,9 @@ import raft.harness.search.shards.Shard;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +36,9 @@ final class WholeNightTest {
     private int stopAfter = Integer.MAX_VALUE;
     private Path folder;
 
+    /** The records of the next searches. Without any, a night only tests. */
+    private final Deque<String> searches = new ArrayDeque<>();
+
     private static String inconclusive(String gate, String more) {
         return "{\"verdict\":\"insufficient-evidence\",\"gates\":[{\"name\":\"%s\",\"passed\":false,\"words\":\"too little\"}],%s,%s}"
                 .formatted(gate, KILL, more);
@@ -49,10 +54,24 @@ final class WholeNightTest {
                 Night.run(
                         root,
                         new NightOptions(
-                                cells, 3_600_000, 1_000, 10, 42, 1, List.of(), 0, Shard.ALL,
-                                "mine"),
+                                cells,
+                                3_600_000,
+                                1_000,
+                                10,
+                                42,
+                                1,
+                                List.of(),
+                                0,
+                                Shard.ALL,
+                                "mine",
+                                searches.isEmpty()
+                                        ? NightOptions.Tested.OWN_NODE
+                                        : FakeSearch.SEARCHING),
                         new Night.Start(false, true, Duration.ZERO, () -> program, List.of()),
-                        (_, _, _) -> new Night.Finished(results[ended.size()], 0),
+                        (arguments, _, _) ->
+                                FakeSearch.isOne(arguments)
+                                        ? new FakeSearch(arguments).ended(searches.remove(), 0)
+                                        : new Night.Finished(results[ended.size()], 0),
                         new Night.Observer() {
                             @Override
                             public void begins(Path night, boolean resumed) {
@@ -121,15 +140,10 @@ final class WholeNightTest {
     void violationIsNeverRetriedAway() throws Exception {
         assertThat(night(LACKS_RAFT, VIOLATION, PROVES_RAFT).exitStatus()).isEqualTo(1);
 
-        String searched = "{\"verdict\":\"valid\",\"searchedSeeds\":9}";
-        assertThat(
-                        night(inconclusive("search", "\"searchedFailures\":1"), searched, searched)
-                                .exitStatus())
-                .isEqualTo(2);
-        assertThat(
-                        night(inconclusive("search", "\"searchedFailures\":0"), searched, searched)
-                                .exitStatus())
-                .isZero();
+        searches.addAll(List.of("{\"shortfall\":\"a seed failed\",\"failures\":1}", "{}", "{}"));
+        assertThat(night(VALID, VALID, VALID).exitStatus()).isEqualTo(2);
+        searches.addAll(List.of("{\"shortfall\":\"too short\"}", "{}", "{}"));
+        assertThat(night(VALID, VALID, VALID).exitStatus()).isZero();
     }
 
     @Test
@@ -177,10 +191,8 @@ final class WholeNightTest {
 
     @Test
     void pageNamesTheTimeOfEachSearch() throws Exception {
-        night(
-                "{\"verdict\":\"valid\",\"searchedTime\":{\"virtual\":true}}",
-                "{\"verdict\":\"valid\",\"searchedTime\":{\"real\":true,\"whyReal\":\"it is"
-                        + " slow\"}}");
+        searches.addAll(List.of("{}", "{\"time\":{\"real\":true,\"whyReal\":\"it is slow\"}}"));
+        night(VALID, VALID);
 
         assertThat(folder.resolve("index.html"))
                 .content()

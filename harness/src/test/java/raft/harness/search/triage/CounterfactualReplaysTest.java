@@ -66,7 +66,8 @@ final class CounterfactualReplaysTest {
                                 1,
                                 0,
                                 false,
-                                run.cost())));
+                                run.cost(),
+                                false)));
     }
 
     private List<ReplayExperiment> experiments(Rule rule, Consumer<ObjectNode> inRealTime)

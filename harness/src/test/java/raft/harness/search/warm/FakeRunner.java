@@ -157,7 +157,8 @@ public final class FakeRunner implements ScenarioRunner {
                 mode == ExecutionMode.REAL && played.isFast() ? 10 : 1,
                 Long.MAX_VALUE,
                 false,
-                RunResult.Cost.NONE);
+                RunResult.Cost.NONE,
+                false);
     }
 
     FaultCounts faultCounts(Played played) {

@@ -53,7 +53,7 @@ final class CorpusScenariosTest {
         SimRun.Result broken = SimRun.run(scenario, wrong, null);
         assertThat(broken.judgment().rule())
                 .as(
-                        "rule that %s broke; if the code has changed, ./raft sim run --bug %s"
+                        "rule that %s broke; if the code has changed, ./raft search --bug %s"
                                 + " finds a new scenario",
                         bug, bug)
                 .isEqualTo(Rules.named(rule));

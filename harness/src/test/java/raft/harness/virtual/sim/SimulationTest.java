@@ -37,7 +37,7 @@ final class SimulationTest {
     @ValueSource(longs = {1, 2, 3, 9})
     void correctNodeBreaksNoRule(long seed) {
         SimRun.Result result = SimRun.run(Scenario.ofSeed(seed, 60_000), NodeCode.right(), null);
-        assertThat(result.judgment().words()).as("./raft sim replay %d", seed).isEmpty();
+        assertThat(result.judgment().words()).as("./raft replay %d", seed).isEmpty();
         assertThat(result.operationCount()).isGreaterThan(500);
     }
 

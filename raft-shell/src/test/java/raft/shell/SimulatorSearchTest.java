@@ -12,24 +12,23 @@ import raft.shell.command.OwnProcess;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code ./raft sim run}, and what a user does after a failure. */
+/** A search in the simulator, and what a user does after a failure. */
 @Timeout(300)
 @Tag("slow")
-final class SimRunTest {
+final class SimulatorSearchTest {
     @TempDir private Path root;
 
     @Test
     void failureOfASearchIsExplainedWithoutItsEvents() {
         Commands commands = new Commands(root);
         Commands.Ended search =
-                commands.run("sim", "run", "--time-limit", "5s", "--bug", "C6", "--no-shrink");
+                commands.run("search", "--time-limit", "5s", "--bug", "C6", "--no-shrink");
         assertThat(search.out())
                 .containsPattern("^seed [0-9]+: a broken invariant")
                 .contains("First wrong step", "To explain: ./raft why " + root)
@@ -48,7 +47,7 @@ final class SimRunTest {
     @Tag("nightly")
     void searchInWhichNoWriteSucceedsDoesNotPassEvenAfterAMerge() throws Exception {
         String search =
-                "sim run --count 2 --time-limit 2s --bin " + refusing("\"write\", \"cas\"", 14);
+                "search --count 2 --time-limit 2s --bin " + refusing("\"write\", \"cas\"", 14);
         Path shards = root.resolve("shards");
         for (String shard : List.of("1/2", "2/2")) {
             assertThat(
@@ -59,8 +58,7 @@ final class SimRunTest {
         }
 
         Commands.Ended merged =
-                new Commands(root.resolve("merged"))
-                        .run("sim", "run", "--merge", shards.toString());
+                new Commands(root.resolve("merged")).run("search", "--merge", shards.toString());
 
         assertThat(merged.out())
                 .contains("NOT ENOUGH EVIDENCE: no cas or write succeeded in any run")
@@ -74,8 +72,7 @@ final class SimRunTest {
         Commands.Ended search =
                 new Commands(root)
                         .run(
-                                "sim",
-                                "run",
+                                "search",
                                 "--count",
                                 "2",
                                 "--time-limit",
@@ -120,12 +117,10 @@ final class SimRunTest {
         assertThat(new Commands(root).simulate(options).status()).isEqualTo(1);
 
         String file = root.resolve("latest/scenario.json").toString();
-        StringWriter out = new StringWriter();
-        assertThat(Commands.execute(out, out, "sim", "replay", file, "--check")).isEqualTo(1);
-        assertThat(out.toString())
-                .contains("using --bug X2", "had the same events", "VIOLATION after ");
-        assertThat(Commands.execute(out, out, "sim", "shrink", file, "--file", file))
-                .isEqualTo(254);
+        Commands.Ended replay = new Commands(root).run("replay", file, "--check");
+        assertThat(replay.status()).isEqualTo(1);
+        assertThat(replay.out())
+                .contains("had the same events", "CAME BACK: in exactly the original run");
     }
 
     @Test
@@ -137,8 +132,7 @@ final class SimRunTest {
         search.addAll(
                 OwnProcess.command(
                         List.of(
-                                "sim",
-                                "run",
+                                "search",
                                 "--count",
                                 "1000000",
                                 "--time-limit",
