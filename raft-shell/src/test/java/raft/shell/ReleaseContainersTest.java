@@ -53,15 +53,14 @@ final class ReleaseContainersTest {
                 "--strip-components=1");
         assertThat(classes())
                 .contains("raft/shell/Main.class")
-                .noneMatch(name ->
-                        name.matches("raft/.*(/bench/|Bench(\\b|Command)|InstantServer).*"));
+                .noneMatch(name -> name.matches("raft/.*(/bench/|Bench(\\b|Command)).*"));
         // The first two commands exit with 1, because there is a violation.
         String words =
                 """
                 cd /opt/lab
                 ./raft test --bug L1 --faults partition-leader-alone --time-limit 20s --seed 1
                 ./raft why
-                ./raft dev bench sim --quick 2>&1 || true
+                ./raft dev bench checker --quick 2>&1 || true
                 """;
         // With AOTMode=on, Java fails if it cannot use the release's cache of loaded classes.
         List<String> output =

@@ -20,8 +20,6 @@ import java.util.function.BooleanSupplier;
 
 /** Equips nodes so that the lab reads their messages. */
 final class Wiretaps {
-    /** A benchmark sets this system property to "off". */
-    private static final String SWITCH = "raft.capture";
 
     private Wiretaps() {}
 
@@ -57,14 +55,12 @@ final class Wiretaps {
             BooleanSupplier isToldRoles)
             throws IOException {
         Eavesdropper wiretap =
-                System.getProperty(SWITCH, "").equals("off")
-                        ? Eavesdropper.NONE
-                        : new Wiretap(
-                                UserFieldNames.find(projects),
-                                new Decoders(projects, own, setup.secrets().tokens()),
-                                setup.folder(),
-                                isToldRoles,
-                                setup.clock());
+                new Wiretap(
+                        UserFieldNames.find(projects),
+                        new Decoders(projects, own, setup.secrets().tokens()),
+                        setup.folder(),
+                        isToldRoles,
+                        setup.clock());
         return choice.nodes().equipment(setup).with(wiretap, setup.clock());
     }
 }

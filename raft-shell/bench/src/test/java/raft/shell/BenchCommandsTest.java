@@ -41,7 +41,7 @@ final class BenchCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"checker", "harness", "history", "node", "program", "shell", "sim"})
+    @ValueSource(strings = {"checker", "history", "node", "shell", "start"})
     void helpHasAnExample(String name) {
         assertThat(execute("help dev bench " + name)).isZero();
         assertThat(out.toString()).containsPattern("(?s)Examples?:.*dev bench " + name);
@@ -52,7 +52,10 @@ final class BenchCommandsTest {
     void releasedLinesAreAccepted() throws IOException {
         List<String> lines =
                 Files.readAllLines(Path.of("../src/test/releases/72a9d109/lines.txt")).stream()
-                        .filter(line -> line.matches("\\./raft (dev )?bench .*"))
+                        .filter(line -> line.startsWith("./raft dev bench "))
+                        // The changelog lists these as removed.
+                        .filter(line ->
+                                !line.matches(".* bench (capture|harness|launcher|program|sim) .*"))
                         .toList();
         assertThat(lines).isNotEmpty();
         try (Session session = new Session(folder, _ -> {})) {

@@ -51,13 +51,6 @@ final class EtcdCluster implements BenchCluster {
     }
 
     EtcdCluster(Path folder) throws IOException {
-        this(folder, List.of());
-    }
-
-    /**
-     * @param launcher the words to put before each member's command
-     */
-    EtcdCluster(Path folder, List<String> launcher) throws IOException {
         this.folder = folder;
         List<Integer> ports = Processes.freePorts(2 * MEMBER_COUNT);
         clientPorts = ports.subList(0, MEMBER_COUNT);
@@ -70,8 +63,7 @@ final class EtcdCluster implements BenchCluster {
             Path own = Files.createDirectories(folder.resolve(name));
             String client = url(clientPorts.get(i));
             String peer = url(ports.get(MEMBER_COUNT + i));
-            List<String> command = new ArrayList<>(launcher);
-            command.addAll(List.of("etcd", "--name", name));
+            List<String> command = new ArrayList<>(List.of("etcd", "--name", name));
             command.addAll(List.of("--data-dir", own.resolve("data").toString()));
             command.addAll(List.of("--listen-client-urls", client));
             command.addAll(List.of("--advertise-client-urls", client));
