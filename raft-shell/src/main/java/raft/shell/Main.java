@@ -51,9 +51,12 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /** The commands of {@code ./raft}, and its entry point. */
 @Command(
@@ -70,30 +73,41 @@ import java.util.function.IntSupplier;
             "'raft COMMAND -h' shows the usual options, --help all. New? Run 'raft test'.",
             "The manual's index is docs/README.md. For tab completion: 'raft completion -h'."
         })
-public final class Main implements Runnable {
+public final class Main implements Runnable, HelpText.Grouped {
+    /** The commands of one job, which the help lists under its name. */
+    private record Job(String name, List<Class<?>> commands) {}
+
+    private static final List<Job> JOBS =
+            List.of(
+                    new Job(
+                            "Find a bug",
+                            List.of(
+                                    InitCommand.class,
+                                    TestCommand.class,
+                                    SearchCommand.class,
+                                    NightlyCommand.class)),
+                    new Job(
+                            "Fix it",
+                            List.of(
+                                    WhyCommand.class,
+                                    ReplayCommand.class,
+                                    ShrinkCommand.class,
+                                    FindingsCommand.class)),
+                    new Job(
+                            "Histories",
+                            List.of(CheckCommand.class, HistoryCommand.class, ServeCommand.class)),
+                    new Job(
+                            "By hand",
+                            List.of(ShellCommand.class, WatchCommand.class, ClientCommand.class)),
+                    new Job("Machine", List.of(DoctorCommand.class, CleanCommand.class)));
+
+    private static final List<Class<?>> HIDDEN =
+            List.of(SimCommand.class, DevCommand.class, CompletionCommand.class, HelpCommand.class);
+
     /** All commands of {@code ./raft}. */
     static final List<Class<?>> COMMANDS =
-            List.of(
-                    TestCommand.class,
-                    SearchCommand.class,
-                    InitCommand.class,
-                    NightlyCommand.class,
-                    SimCommand.class,
-                    CheckCommand.class,
-                    WhyCommand.class,
-                    ReplayCommand.class,
-                    ShrinkCommand.class,
-                    FindingsCommand.class,
-                    HistoryCommand.class,
-                    ServeCommand.class,
-                    ShellCommand.class,
-                    WatchCommand.class,
-                    ClientCommand.class,
-                    DoctorCommand.class,
-                    CleanCommand.class,
-                    DevCommand.class,
-                    CompletionCommand.class,
-                    HelpCommand.class);
+            Stream.concat(JOBS.stream().flatMap(job -> job.commands.stream()), HIDDEN.stream())
+                    .toList();
 
     /** Commands that need the definitions of all other commands. */
     private static final Set<Class<?>> READERS = Set.of(CompletionCommand.class, HelpCommand.class);
@@ -110,6 +124,13 @@ public final class Main implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
+
+    @Override
+    public Map<String, List<String>> groups() {
+        Map<String, List<String>> groups = new LinkedHashMap<>();
+        JOBS.forEach(job -> groups.put(job.name, job.commands.stream().map(Main::name).toList()));
+        return groups;
+    }
 
     @Override
     public void run() {

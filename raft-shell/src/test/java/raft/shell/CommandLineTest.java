@@ -3,14 +3,22 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import picocli.CommandLine.Model.OptionSpec;
 
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 
+import java.io.IOException;
 import java.io.StringWriter;
+import java.lang.reflect.Member;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** A mistyped command prints a short message on standard error and exits with status 254. */
 final class CommandLineTest {
@@ -87,26 +95,26 @@ final class CommandLineTest {
     }
 
     @Test
-    void helpListsTheCommandsOnOneScreen() {
+    void helpListsTheCommandsByJobOnOneScreen() {
         assertThat(execute("--help")).isZero();
-        assertThat(out.toString().lines().filter(line -> line.matches("  [a-z]+ .*")))
-                .extracting(line -> line.strip().split(" ")[0])
+        assertThat(out.toString().lines().filter(line -> line.matches(".{10}  [a-z]+  .*")))
+                .extracting(line -> line.substring(0, 22).strip().replaceAll(" +", " "))
                 .containsExactly(
+                        "Find a bug init",
                         "test",
                         "search",
-                        "init",
                         "nightly",
-                        "sim",
-                        "check",
-                        "why",
+                        "Fix it why",
                         "replay",
+                        "shrink",
                         "findings",
+                        "Histories check",
                         "history",
                         "serve",
-                        "shell",
+                        "By hand shell",
                         "watch",
                         "client",
-                        "doctor",
+                        "Machine doctor",
                         "clean");
         assertThat(out.toString().lines())
                 .hasSizeLessThan(24)
@@ -123,6 +131,25 @@ final class CommandLineTest {
                 .doesNotContain("--http-read");
         assertThat(out.toString().lines()).hasSizeLessThanOrEqualTo(24);
         assertThat(err.toString()).isEmpty();
+    }
+
+    @Test
+    void onlyTheOptionsOfMaelstromAreHidden() {
+        assertThat(Main.commandLine().getSubcommands().get("test").getCommandSpec().options())
+                .filteredOn(OptionSpec::hidden)
+                .extracting(option -> ((Member) option.userObject()).getDeclaringClass())
+                .extracting(Class::getSimpleName)
+                .containsOnly("MaelstromOptions");
+    }
+
+    @Test
+    void aSeedNeverTestsOurNodeInAProjectOfAnotherStore(@TempDir Path project) throws IOException {
+        Files.writeString(project.resolve("raft.options"), "--system etcd");
+        for (String command : List.of("replay", "shrink")) {
+            Commands.Ended ended = Commands.inFolder(project, List.of(command, "42"));
+            assertThat(ended.status()).as(ended.said()).isEqualTo(254);
+            assertThat(ended.err()).contains("no run or file is called '42'");
+        }
     }
 
     @ParameterizedTest

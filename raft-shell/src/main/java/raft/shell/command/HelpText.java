@@ -1,5 +1,7 @@
 package raft.shell.command;
 
+import com.google.common.base.Strings;
+
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Layout of all help texts: options and arguments in one column, their meaning in the next.
@@ -35,10 +38,11 @@ public final class HelpText extends Help {
     private static final int WIDTH = 80;
     private static final int LABEL_MAX = 26;
 
-    /** A command whose options are shown in groups. */
+    /** A command whose options or subcommands are shown in groups. */
     public interface Grouped {
         /**
-         * Maps the heading of each group to the long names of options, which the command may lack.
+         * Maps the heading of each group to long names of options or subcommands, which it may
+         * lack.
          */
         Map<String, List<String>> groups();
     }
@@ -105,20 +109,35 @@ public final class HelpText extends Help {
 
     @Override
     public String commandList() {
-        int longest = subcommands().keySet().stream().mapToInt(String::length).max().orElse(0);
+        Map<String, List<String>> groups =
+                commandSpec().userObject() instanceof Grouped grouped
+                        ? grouped.groups()
+                        : Map.of("", List.copyOf(subcommands().keySet()));
+        int headingWidth = longest(groups.keySet()) + 2;
+        int nameWidth = longest(subcommands().keySet()) + 2;
         List<String> lines = new ArrayList<>();
-        subcommands()
-                .forEach((name, sub) -> {
-                    UsageMessageSpec usage = sub.commandSpec().usageMessage();
-                    String[] words =
-                            usage.header().length > 0 ? usage.header() : usage.description();
-                    lines.add(
-                            "  "
-                                    + name
-                                    + " ".repeat(longest + 3 - name.length())
-                                    + words[0].replaceFirst("\\.$", ""));
-                });
+        groups.forEach((heading, names) -> {
+            String before = heading;
+            for (String name : names.stream().filter(subcommands()::containsKey).toList()) {
+                lines.add(
+                        Strings.padEnd(before, headingWidth, ' ')
+                                + Strings.padEnd(name, nameWidth, ' ')
+                                + summary(name));
+                before = "";
+            }
+        });
         return text(lines);
+    }
+
+    private String summary(String subcommand) {
+        UsageMessageSpec usage =
+                commandSpec().subcommands().get(subcommand).getCommandSpec().usageMessage();
+        String[] words = usage.header().length > 0 ? usage.header() : usage.description();
+        return words[0].replaceFirst("\\.$", "");
+    }
+
+    private static int longest(Set<String> words) {
+        return words.stream().mapToInt(String::length).max().orElse(0);
     }
 
     private static void add(OptionSpec option, List<String> lines) {
