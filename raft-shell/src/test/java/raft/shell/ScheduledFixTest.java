@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import raft.harness.explain.report.SavedRun;
+import raft.harness.plan.PlanFile;
 import raft.testing.NeedsPrograms;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,12 +23,7 @@ final class ScheduledFixTest extends ThreadsProject {
     /** A client gets the result of whichever entry commits at its index. */
     @Test
     void halfAFixIsCaughtAndTheWholeOneIsConfirmed() throws Exception {
-        for (String name : List.of("node.py", "client.py", "raft.options", "raft.names")) {
-            Files.copy(
-                    CommandRun.HOME.resolve("examples/sockets").resolve(name),
-                    project.resolve(name),
-                    StandardCopyOption.REPLACE_EXISTING);
-        }
+        useSockets();
         Path node = project.resolve("node.py");
         String whole = Files.readString(node);
         edit("self.waiting[len(self.log), self.term]", "self.waiting[len(self.log)]");
@@ -57,5 +55,33 @@ final class ScheduledFixTest extends ThreadsProject {
                 .containsPattern(
                         "FIXED: node.py has changed, and the finding showed on none of \\d+"
                                 + " occasions");
+    }
+
+    /** A node that forgets its vote in a restart votes twice in one term. */
+    @Test
+    void theFailureOfATestIsShrunkKeptAndReplayedByASearch() throws Exception {
+        useSockets();
+        edit("self.vote = sender\n            self.save(len(self.log))", "self.vote = sender");
+        run(1, "test --virtual-time --seed 3 --nodes 3");
+        Path whole = project.resolve("histories/latest").toRealPath();
+
+        assertThat(run(1, "shrink --budget 10s")).contains("Shrunk from");
+        Path small = project.resolve("histories/latest").toRealPath();
+        assertThat(PlanFile.content(small.resolve(SavedRun.PLAN)).plan().faults())
+                .hasSizeLessThan(
+                        PlanFile.content(whole.resolve(SavedRun.PLAN)).plan().faults().size());
+
+        run(0, "findings keep");
+        assertThat(run(1, "search --fail-fast --no-shrink --virtual-time --nodes 3"))
+                .contains("CAME BACK");
+    }
+
+    private void useSockets() throws IOException {
+        for (String name : List.of("node.py", "client.py", "raft.options", "raft.names")) {
+            Files.copy(
+                    CommandRun.HOME.resolve("examples/sockets").resolve(name),
+                    project.resolve(name),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 }
