@@ -61,6 +61,8 @@
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.14.1</axe.version>
     <snakeyaml.version>3.2</snakeyaml.version>
+    <commons-text.version>1.15.0</commons-text.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
     <protobuf.version>4.37.1</protobuf.version>
     <msgpack.version>0.9.15</msgpack.version>
     <httpcore.version>5.5.1</httpcore.version>
@@ -118,6 +120,27 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>33.8.0-jre</version>
+      </dependency>
+      <!-- docker-java would bring older versions of these four. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.23.0</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>5.19.1</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -15,8 +15,7 @@
   <description>Records the operations of a JUnit test and fails the test if they are not linearizable.</description>
 
   <properties>
-    <!-- The library runs in its users' builds, which may have Java 21 and JUnit 5. It also works with JUnit 6. -->
-    <maven.compiler.release>21</maven.compiler.release>
+    <!-- The library runs in its users' builds, which may have JUnit 5. It also works with JUnit 6. -->
     <junit.version>5.14.4</junit.version>
   </properties>
 

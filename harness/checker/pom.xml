@@ -12,17 +12,24 @@
   </parent>
   <artifactId>raft-checker</artifactId>
   <name>raft-checker</name>
-  <description>Decides whether a recorded history is linearizable, and explains why not. It needs no other library at run time.</description>
+  <description>Decides whether a recorded history is linearizable, and explains why not. Its API needs no other library at run time.</description>
 
   <properties>
-    <!-- Projects that use only the checker may still run on Java 21. -->
-    <maven.compiler.release>21</maven.compiler.release>
     <!-- These tests check millions of histories. So this module keeps the optimising JIT compiler on, unlike the parent POM.
          That saves a quarter of the time. Inlining only small methods saves another tenth. -->
     <test.compiler>-XX:FreqInlineSize=60</test.compiler>
     <test.threads>2</test.threads>
   </properties>
 
+  <dependencies>
+    <!-- Only the readers of files need it, and they are no part of the Java API. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <version>${snakeyaml.version}</version>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
   <build>
     <finalName>raft-checker</finalName>
     <plugins>

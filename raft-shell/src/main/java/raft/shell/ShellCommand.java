@@ -3,12 +3,12 @@ package raft.shell;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-import raft.checker.history.Encodings;
 import raft.harness.support.os.UserHome;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
@@ -21,12 +21,14 @@ import raft.shell.repl.Repl;
 import raft.shell.repl.Script;
 import raft.shell.view.SizedTerminal;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** {@code ./raft shell}: opens the prompt, or runs a script. */
 @Command(
@@ -93,10 +95,20 @@ final class ShellCommand extends Verb {
     }
 
     /** Reads standard input line by line, so that a command runs as soon as it arrives. */
-    private static Iterable<String> standardInput() throws IOException {
-        var in = new BufferedInputStream(System.in);
-        var lines = new BufferedReader(new InputStreamReader(in, Encodings.of(in)));
-        return () -> lines.lines().iterator();
+    private static Iterable<String> standardInput() {
+        var text = new BufferedReader(new YamlUnicodeReader(System.in));
+        return () -> Stream.generate(() -> nextLine(text)).takeWhile(Objects::nonNull).iterator();
+    }
+
+    private static @Nullable String nextLine(BufferedReader text) {
+        try {
+            return text.readLine();
+        } catch (CharacterCodingException e) {
+            throw new UsageException(
+                    "standard input has damaged bytes or another encoding; send it as UTF-8");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Engine engine() {

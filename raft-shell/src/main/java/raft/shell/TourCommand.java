@@ -6,16 +6,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.harness.support.text.PackagedText;
 import raft.shell.command.Verb;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.repl.Engine;
 import raft.shell.view.TextLines;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -59,14 +56,7 @@ public final class TourCommand extends Verb {
     }
 
     private static List<String> resource(String file) {
-        try (InputStream in = TourCommand.class.getResourceAsStream("scenarios/" + file)) {
-            if (in == null) {
-                throw new IllegalStateException("the resource scenarios/" + file + " is missing");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return PackagedText.of(TourCommand.class, "scenarios/" + file).lines().toList();
     }
 
     @Override

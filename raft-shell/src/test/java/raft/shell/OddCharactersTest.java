@@ -8,8 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import raft.checker.history.Encodings;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.Surrogates;
 import raft.harness.explain.report.Html;
 import raft.harness.explain.report.Statistics;
 import raft.harness.support.files.FileTools;
@@ -127,7 +127,7 @@ final class OddCharactersTest {
 
         try (HistoryIndex history = HistoryIndex.open(file)) {
             String json = JsonMapper.shared().writeValueAsString(Statistics.of(history).errors());
-            assertThat(JsonMapper.shared().readTree(Encodings.encodable(json))).hasSize(1);
+            assertThat(JsonMapper.shared().readTree(Surrogates.encodable(json))).hasSize(1);
         }
     }
 }

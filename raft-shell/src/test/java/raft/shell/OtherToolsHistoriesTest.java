@@ -415,7 +415,7 @@ final class OtherToolsHistoriesTest extends HistoryChecks {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false", "UTF-32LE,true"})
+    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-8,false", "UTF-32LE,true"})
     void everyFormatOpensAsEditorsSaveIt(String charset, boolean marked) throws IOException {
         var commands = new Commands(folder.resolve("runs"));
         commands.run(

@@ -84,9 +84,21 @@ final class UsersInputTest {
     }
 
     @Test
-    void otherEncodingIsRefusedWithItsLine() throws IOException {
+    void argumentsComeFromAFileButNotFromAFolder() throws IOException {
+        Path file = Files.writeString(folder.resolve("words"), "# a remark\r\nhelp 'faults'\r\n");
+        var out = new StringWriter();
+        var err = new StringWriter();
+
+        assertThat(Commands.execute(out, err, "@" + file)).isZero();
+        assertThat(out.toString()).contains("partition");
+        assertThat(Commands.execute(out, err, "test", "@" + folder)).isEqualTo(254);
+        assertThat(err.toString()).contains("name a text file").doesNotContain("Exception");
+    }
+
+    @Test
+    void otherEncodingIsRefused() throws IOException {
         assertThat(withPlan(("\n" + PLAN).getBytes(StandardCharsets.ISO_8859_1)).err())
-                .contains("line 2: these bytes are not UTF-8");
+                .contains("save it as UTF-8");
     }
 
     @Test

@@ -6,9 +6,9 @@ import com.google.common.collect.Multiset;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.history.Encodings;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.Surrogates;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
@@ -253,7 +253,7 @@ public final class RunRecord {
         if (event.error() != null) {
             // An error names a field of results.json, and parsers refuse half a surrogate pair
             // there.
-            String error = Encodings.encodable(event.error());
+            String error = Surrogates.encodable(event.error());
             errors.merge(
                     event.type().name().toLowerCase(Locale.ROOT) + ": " + error, 1L, Long::sum);
         }

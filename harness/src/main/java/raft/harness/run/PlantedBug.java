@@ -3,6 +3,7 @@ package raft.harness.run;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.UserJson;
 import raft.harness.support.files.UserText;
+import raft.harness.support.text.PackagedText;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -11,7 +12,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,14 +108,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      * lab must not report a violation.
      */
     public static List<String> ids() {
-        try (InputStream in = PlantedBug.class.getResourceAsStream("planted/index.txt")) {
-            if (in == null) {
-                throw new IllegalStateException("the index of mutants is missing");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
-        } catch (IOException e) {
-            throw new IllegalStateException("the index of mutants cannot be read", e);
-        }
+        return PackagedText.of(PlantedBug.class, "planted/index.txt").lines().toList();
     }
 
     /** Returns whether the edit is harmless, so that reporting it would be a false alarm. */

@@ -12,6 +12,7 @@ import raft.harness.explain.report.SearchSummary;
 import raft.harness.judge.CoverageGaps;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.CoverageSummary;
+import raft.harness.support.text.Plural;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,10 +71,7 @@ public final class SearchPage {
     }
 
     private static String heading(int findingCount, boolean hasEnded) {
-        String found =
-                findingCount == 0
-                        ? "No finding"
-                        : findingCount + (findingCount == 1 ? " finding" : " findings");
+        String found = findingCount == 0 ? "No finding" : Plural.of(findingCount, "finding");
         return found
                 + (hasEnded
                         ? ""

@@ -7,6 +7,7 @@ import raft.checker.history.Value;
 import raft.harness.faults.PlannedFault;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
+import raft.harness.support.text.Plural;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.SimRun;
 
@@ -49,14 +50,10 @@ public final class Shrinker {
         List<Scenario.Step> script = scenario.script();
         return String.join(
                 ", ",
-                count(scenario.options().nodeCount(), "node"),
-                count(scenario.plan().faults().size(), "fault"),
-                script == null ? "random operations" : count(script.size(), "operation"),
+                Plural.of(scenario.options().nodeCount(), "node"),
+                Plural.of(scenario.plan().faults().size(), "fault"),
+                script == null ? "random operations" : Plural.of(script.size(), "operation"),
                 scenario.runNanos() / 1_000_000 + " ms");
-    }
-
-    public static String count(int count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     /**

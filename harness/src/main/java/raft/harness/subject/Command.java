@@ -36,6 +36,7 @@ import raft.harness.support.files.FileWarnings;
 import raft.harness.support.files.SecretFreeText;
 import raft.harness.support.files.ShellWords;
 import raft.harness.support.os.OperatingSystem;
+import raft.harness.support.text.Plural;
 import raft.harness.system.ImageSource;
 import raft.harness.traffic.messages.UserFieldNames;
 import raft.harness.virtual.scheduled.Debugger;
@@ -506,8 +507,7 @@ final class Command implements Subject {
 
     @Override
     public String words(List<String> members) {
-        return members.size()
-                + (members.size() == 1 ? " node" : " nodes")
+        return Plural.of(members.size(), "node")
                 + (isLocal
                         ? isScheduled ? " in virtual time" : " on this machine"
                         : " in containers"

@@ -4,6 +4,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.real.docker.DockerCluster;
 import raft.harness.real.docker.engine.DockerOptions;
+import raft.harness.support.text.Plural;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
@@ -30,7 +31,7 @@ abstract sealed class InContainers implements Subject permits OwnNode, Image, St
 
     @Override
     public String words(List<String> members) {
-        return members.size() + (members.size() == 1 ? " node" : " nodes") + " in Docker";
+        return Plural.of(members.size(), "node") + " in Docker";
     }
 
     /** Returns its nodes for the scheduler. */

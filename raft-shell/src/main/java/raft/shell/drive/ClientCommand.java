@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 @Command(
         name = "client",
         mixinStandardHelpOptions = true,
-        header = "Read, write and administer a running cluster of the lab's nodes",
+        header = "Use and administer a running cluster of the lab's nodes",
         description = {
             "Send one request to a running cluster. The client finds the leader and retries until"
                 + " the outcome is certain or the time is up. A write takes effect at most once. An"

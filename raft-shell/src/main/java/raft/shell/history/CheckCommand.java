@@ -64,7 +64,7 @@ import java.util.stream.Stream;
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        header = "Check recorded histories for linearizability or another model",
+        header = "Check histories for linearizability or another model",
         description =
                 "Check recorded histories against a model. Default: the latest run; inside the"
                         + " shell, its running cluster.",

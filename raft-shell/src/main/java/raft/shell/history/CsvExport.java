@@ -2,11 +2,11 @@ package raft.shell.history;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.history.Encodings;
 import raft.checker.history.ExportedCsv;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.Surrogates;
 import raft.checker.history.Value;
 
 import java.io.IOException;
@@ -90,7 +90,7 @@ final class CsvExport {
 
     /** The empty text gets quotes, so that it differs from nil. */
     private static String cell(String text) {
-        String safe = ExportedCsv.guarded(Encodings.encodable(text));
+        String safe = ExportedCsv.guarded(Surrogates.encodable(text));
         return safe.isEmpty() || NEEDS_QUOTES.matcher(safe).find()
                 ? '"' + safe.replace("\"", "\"\"") + '"'
                 : safe;

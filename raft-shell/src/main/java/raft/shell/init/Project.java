@@ -1,12 +1,9 @@
 package raft.shell.init;
 
-import raft.checker.history.Encodings;
+import raft.harness.support.files.UserText;
 
-import java.io.BufferedInputStream;
 import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -102,10 +99,8 @@ final class Project {
             return "";
         }
         bytesRead += file(path).length();
-        // Unlike UserText, this accepts prose in any encoding, because commands are ASCII.
-        try (var in = new BufferedInputStream(new FileInputStream(file(path)))) {
-            Charset charset = Encodings.of(in);
-            return new String(in.readAllBytes(), charset)
+        try {
+            return UserText.leniently(Files.readAllBytes(file(path).toPath()))
                     .lines()
                     .map(line -> line.length() > LINE_LENGTH_MAX || line.contains("\0") ? "" : line)
                     .collect(Collectors.joining("\n"));

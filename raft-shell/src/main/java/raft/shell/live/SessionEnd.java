@@ -4,6 +4,7 @@ import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.Outcome;
+import raft.harness.support.text.Plural;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,8 @@ final class SessionEnd {
                         .formatted(
                                 what(ended, isReplaced),
                                 verdict.heading(),
-                                count(results.operations(), "operation"),
-                                count(faultCount, "fault"));
+                                Plural.of(results.operations(), "operation"),
+                                Plural.of(faultCount, "fault"));
         Path report = ended.folder().resolve(ReportPage.FILE);
         if (!Files.exists(report)) {
             return List.of(summary, "its run is saved in " + ShortPath.of(ended.folder()));
@@ -38,9 +39,5 @@ final class SessionEnd {
     private static String what(LiveCluster ended, boolean isReplaced) {
         String cluster = isReplaced ? "the previous cluster" : "the cluster";
         return ended.host() == null ? cluster + " is down" : "you left " + cluster;
-    }
-
-    private static String count(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
     }
 }

@@ -2,16 +2,14 @@ package raft.shell.subject;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.support.text.PackagedText;
 import raft.harness.traffic.decode.Protos;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,19 +43,16 @@ record GrpcClient(Path project, Protos protos, GrpcRequest read, GrpcRequest wri
         return project.relativize(Path.of(call.method().file())).toString();
     }
 
-    String text() throws IOException {
+    String text() {
         boolean hasOneService = service(read).equals(service(write));
-        try (InputStream template = GrpcClient.class.getResourceAsStream("grpc_client.py.txt")) {
-            return new String(
-                            Objects.requireNonNull(template).readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("@READ@", call("store", read))
-                    .replace("@WRITE@", call(hasOneService ? "store" : "writer", write))
-                    .replace(
-                            "@SERVICES@",
-                            "store = "
-                                    + service(read)
-                                    + (hasOneService ? "" : "\nwriter = " + service(write)));
-        }
+        return PackagedText.of(GrpcClient.class, "grpc_client.py.txt")
+                .replace("@READ@", call("store", read))
+                .replace("@WRITE@", call(hasOneService ? "store" : "writer", write))
+                .replace(
+                        "@SERVICES@",
+                        "store = "
+                                + service(read)
+                                + (hasOneService ? "" : "\nwriter = " + service(write)));
     }
 
     private String service(GrpcRequest call) {

@@ -11,6 +11,7 @@ import raft.harness.judge.Overheard;
 import raft.harness.real.mit.MitSolution;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
+import raft.harness.support.text.PackagedText;
 import raft.harness.traffic.messages.UserFieldNames;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -19,7 +20,6 @@ import raft.shell.init.Drafter;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -217,9 +216,10 @@ public final class InitCommand implements Callable<Integer> {
             out.println("kept " + client);
             return;
         }
-        try (InputStream template = InitCommand.class.getResourceAsStream(name + ".txt")) {
-            Files.copy(Objects.requireNonNull(template), client);
-        }
+        Files.writeString(
+                client,
+                PackagedText.of(InitCommand.class, name + ".txt"),
+                StandardOpenOption.CREATE_NEW);
         out.println("wrote " + client + ": fill in 'read' and 'write'");
     }
 

@@ -332,7 +332,7 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         }
         List<Word> words;
         try {
-            String text = UserText.readWords(file, SIZE_MAX);
+            String text = UserText.read(file, SIZE_MAX);
             FileFormat.OPTIONS.requireKnownComment(text.lines().findFirst().orElse(""), file);
             words = ShellWords.words(text);
         } catch (NewerFormatException e) {

@@ -11,10 +11,10 @@ import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.why.Diagnosis;
-import raft.harness.search.Shrinker;
 import raft.harness.search.kept.Anonymizer;
 import raft.harness.search.kept.KeptFinding;
 import raft.harness.support.files.ShellWords;
+import raft.harness.support.text.Plural;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ final class FindingMarkdown {
                 new ArrayList<>(
                         List.of(
                                 "Start %s, and let clients read and write. Times count from their first request."
-                                        .formatted(Shrinker.count(parameters.nodes(), "node"))));
+                                        .formatted(Plural.of(parameters.nodes(), "node"))));
         steps.addAll(FaultSteps.of(run));
         paragraphs.add("## Steps");
         paragraphs.add(

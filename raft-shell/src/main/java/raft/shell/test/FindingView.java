@@ -13,6 +13,7 @@ import raft.harness.search.Finding;
 import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
+import raft.harness.support.text.Plural;
 import raft.shell.view.DiagnosisView;
 import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
@@ -106,7 +107,7 @@ final class FindingView {
         String plan =
                 count == 0
                         ? "A run without scheduled faults"
-                        : "A schedule of " + counted(count, "fault");
+                        : "A schedule of " + Plural.of(count, "fault");
         String rounds =
                 finding.rounds() > 1 && count > 0
                         ? ", run " + finding.rounds() + " times in a row,"
@@ -121,7 +122,7 @@ final class FindingView {
                                 "%s on %s%s failed%s, %s."
                                         .formatted(
                                                 plan,
-                                                counted(scenario.options().nodeCount(), "node"),
+                                                Plural.of(scenario.options().nodeCount(), "node"),
                                                 rounds,
                                                 failures,
                                                 clocks(finding.run()))));
@@ -143,13 +144,13 @@ final class FindingView {
         if (finding.run().mode().repeatsExactly() && finding.runCount() > 0) {
             return wrapped(
                     "With other seeds, it failed in %d of %s."
-                            .formatted(finding.failedCount(), counted(finding.runCount(), "run")));
+                            .formatted(
+                                    finding.failedCount(), Plural.of(finding.runCount(), "run")));
         }
         if (finding.failedCount() == 0 && finding.runCount() > 0) {
             return wrapped(
                     "It did not happen again in "
-                            + finding.runCount()
-                            + (finding.runCount() == 1 ? " try" : " tries")
+                            + Plural.of(finding.runCount(), "try", "tries")
                             + " on new clusters, so it needs the long past of its cluster, or rare"
                             + " timing.");
         }
@@ -170,10 +171,6 @@ final class FindingView {
         return run.topSpeed() == 1
                 ? "at normal speed"
                 : "with clocks at up to " + run.topSpeed() + " times their speed";
-    }
-
-    private static String counted(int count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     private static List<String> wrapped(String text) {

@@ -1,10 +1,9 @@
 package raft.shell.test;
 
 import raft.harness.search.shards.Shard;
+import raft.harness.support.text.PackagedText;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -58,10 +57,8 @@ final class JobTemplate {
         return text.toString();
     }
 
-    private String read() throws IOException {
-        try (InputStream in = Shard.class.getResourceAsStream(resource)) {
-            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-        }
+    private String read() {
+        return PackagedText.of(Shard.class, resource);
     }
 
     private String filled(String line) {

@@ -25,6 +25,7 @@ import raft.harness.search.WarmSearchResults;
 import raft.harness.search.engine.MissedGoalExplainer;
 import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.ShellWords;
+import raft.harness.support.text.Plural;
 import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
@@ -226,8 +227,7 @@ final class SearchReport {
         int count = totals.findings().size();
         String verdict =
                 switch (totals.verdict().outcome()) {
-                    case VIOLATION ->
-                            "VIOLATION: " + count + (count == 1 ? " finding" : " findings");
+                    case VIOLATION -> "VIOLATION: " + Plural.of(count, "finding");
                     case VALID ->
                             totals.accepted().isEmpty() ? "No violation" : "Only accepted findings";
                     default -> "NOT ENOUGH EVIDENCE: nothing was found";
@@ -241,10 +241,7 @@ final class SearchReport {
                 totals.statistics().stormCount() == 1 ? "" : "s",
                 totals.seconds(),
                 totals.statistics().sawLeader()
-                        ? ", with "
-                                + changes
-                                + (changes == 1 ? " change" : " changes")
-                                + " of leader"
+                        ? ", with " + Plural.of(changes, "change") + " of leader"
                         : totals.statistics().stormCount() > 0 && count == 0
                                 ? ", but the search never saw a leader, so it proves little"
                                 : "",

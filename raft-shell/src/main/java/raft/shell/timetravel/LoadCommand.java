@@ -30,6 +30,7 @@ import raft.harness.search.replay.RepeatedTestCase;
 import raft.harness.subject.Simulated;
 import raft.harness.subject.follow.EventCursor;
 import raft.harness.subject.follow.FollowedCluster;
+import raft.harness.support.text.Plural;
 import raft.harness.virtual.bin.ProgramRuns;
 import raft.harness.virtual.sim.Divergence;
 import raft.harness.virtual.sim.NodeCode;
@@ -219,7 +220,7 @@ public final class LoadCommand extends Verb {
                 "loaded the record of seed "
                         + run.parameters().seed()
                         + ": "
-                        + count(cursor.size(), "event"));
+                        + Plural.of(cursor.size(), "event"));
         DetectedFailure failure = cursor.failure();
         if (failure != null) {
             say(paint().bad("violation:"));
@@ -411,19 +412,15 @@ public final class LoadCommand extends Verb {
                 + count(decisions, one -> one.act() instanceof Act.Invoke, "operation")
                 + ", "
                 + (faultCount < plannedCount
-                        ? faultCount + " of " + count(plannedCount, "scheduled fault")
-                        : count(faultCount, "fault"))
+                        ? faultCount + " of " + Plural.of(plannedCount, "scheduled fault")
+                        : Plural.of(faultCount, "fault"))
                 + ", "
                 + count(decisions, Decision::byHand, "change")
                 + " by hand";
     }
 
     private static String count(List<Decision> decisions, Predicate<Decision> sort, String word) {
-        return count(decisions.stream().filter(sort).count(), word);
-    }
-
-    private static String count(long count, String word) {
-        return count + " " + word + (count == 1 ? "" : "s");
+        return Plural.of(decisions.stream().filter(sort).count(), word);
     }
 
     /**

@@ -22,13 +22,6 @@ final class Cursor {
     /** Maximum nesting depth, so that a hostile file cannot overflow the stack. */
     private static final int DEPTH_MAX = 200;
 
-    /**
-     * Marks bytes that are not UTF-8, so that {@link #requireUtf8} can refuse them. Valid bytes
-     * yield this low surrogate only after a high one. If damaged bytes were replaced silently, two
-     * different values could look equal.
-     */
-    static final char NO_UTF8 = Character.MAX_LOW_SURROGATE;
-
     /** Minimum size of the read buffer, and the shortest text that {@link #forget} drops. */
     private static final int CHUNK_CHARS = 1 << 14;
 
@@ -94,7 +87,7 @@ final class Cursor {
                 return false;
             }
             length += count;
-            requireUtf8(length - count);
+
             return true;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -132,19 +125,6 @@ final class Cursor {
      */
     boolean isUnordered(Value value) {
         return sets != null && sets.contains(value) && Json.elements(value).size() > 1;
-    }
-
-    /** Throws if the text has bytes that are not UTF-8. */
-    void requireUtf8() throws HistoryFormatException {
-        requireUtf8(0);
-    }
-
-    private void requireUtf8(int from) throws HistoryFormatException {
-        for (int at = from; at < length; at++) {
-            if (text[at] == NO_UTF8 && (at == 0 || !Character.isHighSurrogate(text[at - 1]))) {
-                throw errorAt(at, "these bytes are not UTF-8");
-            }
-        }
     }
 
     int position() {

@@ -330,7 +330,6 @@ public final class HistoryReader {
         if (!in.atEnd()) {
             throw in.error("expected the end of the line, not " + in.here());
         }
-        in.requireUtf8();
     }
 
     /** Collects the events in a {@link History}. */

@@ -1,6 +1,7 @@
 package raft.checker.history;
 
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -9,9 +10,7 @@ import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CodingErrorAction;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
@@ -19,9 +18,10 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * The text of a history file, which may be packed with gzip and have any of the {@link Encodings}.
- * A packed file of a few megabytes can contain gigabytes. To protect the memory, the caller can
- * stop the reading, and no line may be longer than {@link #LONGEST}.
+ * The text of a history file, which may be packed with gzip. It is in UTF-8, or in UTF-16 or UTF-32
+ * with a byte order mark. Damaged bytes are refused, so that two values never look equal. A packed
+ * file of a few megabytes can contain gigabytes. To protect the memory, the caller can stop the
+ * reading, and no line may be longer than {@link #LONGEST}.
  */
 final class HistoryText implements Closeable {
     /** Maximum length of a line, or of one operation if the file is not read line by line. */
@@ -38,6 +38,7 @@ final class HistoryText implements Closeable {
     private final BufferedReader reader;
     private long byteCount;
     private long lineCount;
+    private boolean hasEnded;
 
     /** Value of {@link #byteCount} when the current line began. */
     private long lineFrom;
@@ -50,18 +51,7 @@ final class HistoryText implements Closeable {
      */
     HistoryText(Path path, LongConsumer watch) throws IOException {
         file = path.toString();
-        var bytes = new BufferedInputStream(unpacked(path, watch), BUFFER_BYTES);
-        CharsetDecoder decoder;
-        try {
-            decoder = Encodings.of(bytes).newDecoder();
-        } catch (IOException | RuntimeException e) {
-            bytes.close();
-            throw e;
-        }
-        decoder.replaceWith(String.valueOf(Cursor.NO_UTF8))
-                .onMalformedInput(CodingErrorAction.REPLACE)
-                .onUnmappableCharacter(CodingErrorAction.REPLACE);
-        reader = new BufferedReader(new InputStreamReader(bytes, decoder));
+        reader = new BufferedReader(new Decoded(unpacked(path, watch)));
     }
 
     /** Returns the first characters of a file. The whole file may be one line. */
@@ -77,6 +67,14 @@ final class HistoryText implements Closeable {
                 }
                 text.append(chunk, 0, count);
             }
+        }
+        if (text.length() > 2 && (text.charAt(0) == 0) != (text.charAt(1) == 0)) {
+            throw new HistoryFormatException(
+                    path.toString(),
+                    1,
+                    1,
+                    "this file has zero bytes, as UTF-16 without a byte order mark has; save it as"
+                            + " UTF-8");
         }
         return text.toString().stripLeading();
     }
@@ -134,6 +132,29 @@ final class HistoryText implements Closeable {
         return new HistoryFormatException(file, 1, 1, "this gzip file is damaged or cut short");
     }
 
+    /** A file that was cut inside its last character ends before that character. */
+    private final class Decoded extends YamlUnicodeReader {
+        Decoded(InputStream bytes) {
+            super(bytes);
+        }
+
+        @Override
+        public int read(char[] into, int offset, int length) throws IOException {
+            try {
+                return super.read(into, offset, length);
+            } catch (CharacterCodingException e) {
+                if (hasEnded) {
+                    return -1;
+                }
+                throw new HistoryFormatException(
+                        file,
+                        1,
+                        1,
+                        "this file has damaged bytes or another encoding; save it as UTF-8");
+            }
+        }
+    }
+
     /** Counts the unpacked bytes. */
     private final class Watched extends FilterInputStream {
         private final LongConsumer watch;
@@ -152,10 +173,19 @@ final class HistoryText implements Closeable {
             try {
                 int count = super.read(into, offset, length);
                 byteCount += Math.max(0, count);
+                hasEnded |= count < 0;
                 return count;
             } catch (ZipException | EOFException e) {
                 throw damaged();
             }
+        }
+
+        /**
+         * The decoder then hands over its characters before it reads on, so an error loses none.
+         */
+        @Override
+        public int available() {
+            return 0;
         }
     }
 

@@ -182,7 +182,7 @@ final class JepsenLog {
         Matcher hint = HINT.matcher(line.text()).region(head.end(), line.text().length());
         String text = hint.find() ? line.text().substring(0, hint.start()) : line.text();
         var in = new Cursor(file, text, line.number());
-        in.requireUtf8();
+
         in.moveTo(head.start("process"));
         Value process = Edn.value(in);
         Type type = Type.valueOf(head.group("type").toUpperCase(Locale.ROOT));

@@ -68,7 +68,7 @@ public sealed interface Value {
      * for half of a surrogate pair, which would be printed as '?'.
      */
     static String printable(String raw) {
-        String text = Encodings.encodable(raw);
+        String text = Surrogates.encodable(raw);
         if (text.chars().noneMatch(Value::isControl)) {
             return text;
         }

@@ -173,8 +173,34 @@ class HistoryFilesTest {
             Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
             assertThatThrownBy(() -> HistoryFormat.read(file, w -> {}))
                     .isInstanceOf(HistoryFormatException.class)
-                    .hasMessageMatching(".*:2:\\d+: these bytes are not UTF-8");
+                    .hasMessageEndingWith("save it as UTF-8");
         }
+    }
+
+    @Test
+    void aLastLineThatEndsInsideACharacterIsLeftOut() throws IOException {
+        String header = "{\"schema\":1,\"run\":\"\",\"model\":\"register\"}\n";
+        String event = "{\"process\":%d,\"type\":\"invoke\",\"f\":\"write\",\"value\":\"\u00ff";
+        byte[] whole =
+                (header + event.formatted(0) + "\"}\n" + event.formatted(1))
+                        .getBytes(StandardCharsets.UTF_8);
+        Path file = Files.write(folder.resolve("torn"), Arrays.copyOf(whole, whole.length - 1));
+        List<String> warnings = new ArrayList<>();
+
+        assertThat(HistoryFormat.read(file, warnings::add).events()).hasSize(1);
+        assertThat(warnings).singleElement().asString().contains("the last line is incomplete");
+    }
+
+    @Test
+    void utf16WithoutAMarkIsRefusedByName() throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("bare"),
+                        "{:process 0, :type :invoke, :f :read}",
+                        StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(() -> HistoryFormat.read(file, w -> {}))
+                .hasMessageContaining("without a byte order mark");
     }
 
     private void reads(String text, String error) throws IOException {
@@ -579,7 +605,7 @@ class HistoryFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
     void everyValidCharacterIsRead(String encoding) throws IOException {
         String odd = "\ufffe\uffff\ufffd\ufeff" + Character.toString(Character.MAX_CODE_POINT);
         // The long text has a surrogate pair across the end of a buffer.

@@ -1,8 +1,7 @@
 package raft.harness.explain.report;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import raft.harness.support.text.PackagedText;
+
 import java.nio.file.Path;
 
 /** Helpers for the HTML pages: escaping, verdict labels, resources and templates. */
@@ -58,14 +57,7 @@ public final class Html {
 
     /** Reads a resource file from this class's package. */
     static String resource(String name) {
-        try (InputStream in = Html.class.getResourceAsStream(name)) {
-            if (in == null) {
-                throw new IllegalStateException("the resource " + name + " is missing");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new IllegalStateException("the resource " + name + " cannot be read: " + e, e);
-        }
+        return PackagedText.of(Html.class, name);
     }
 
     /**

@@ -124,7 +124,7 @@ public final class SourceProjectFinder {
             String command = value("--run", recorded) + value("--bin", recorded);
             return Files.isRegularFile(file)
                     && !command.isEmpty()
-                    && UserText.readWords(file, OPTIONS_BYTES_MAX).contains(command);
+                    && UserText.read(file, OPTIONS_BYTES_MAX).contains(command);
         } catch (IOException e) {
             return false;
         }

@@ -1,8 +1,8 @@
 package raft.harness.explain.report;
 
-import raft.checker.history.Encodings;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.Surrogates;
 import raft.harness.explain.query.Unavailability;
 
 import java.util.ArrayList;
@@ -181,7 +181,7 @@ public record Statistics(
                     .boxed()
                     .sorted((a, b) -> Long.compare(errors[b], errors[a]))
                     .forEach(i ->
-                            found.put(Encodings.encodable(history.errors().get(i)), errors[i]));
+                            found.put(Surrogates.encodable(history.errors().get(i)), errors[i]));
             return found;
         }
     }

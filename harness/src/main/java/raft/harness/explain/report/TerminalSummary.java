@@ -4,6 +4,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
+import raft.harness.support.text.Plural;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -142,10 +143,7 @@ public final class TerminalSummary {
         lines.add(
                 (results.leaders().isEmpty()
                                 ? "  "
-                                : "  "
-                                        + results.leaders().size()
-                                        + (results.leaders().size() == 1 ? " leader" : " leaders")
-                                        + " seen, ")
+                                : "  " + Plural.of(results.leaders().size(), "leader") + " seen, ")
                         + "longest time without a success "
                         + seconds(availability.longestUnavailableMillis()));
         // A run with problems may have ended early.

@@ -1,7 +1,8 @@
 package raft.harness.explain.why;
 
+import raft.harness.support.files.UserText;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -153,7 +154,7 @@ public record SourceProject(
         try {
             return Files.size(file) > FILE_BYTES_MAX
                     ? ""
-                    : new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+                    : UserText.leniently(Files.readAllBytes(file));
         } catch (IOException e) {
             return "";
         }

@@ -6,14 +6,13 @@ import raft.harness.clients.program.Program;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.support.text.PackagedText;
 import raft.harness.virtual.bin.LiveSteps;
 import raft.harness.virtual.bin.StepNode;
 
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,13 +51,7 @@ final class ScriptedRpcCheck {
      */
     static Judgment firstMistake(Program program, String file, Rule rule, Path folder)
             throws IOException {
-        String text;
-        try (InputStream in = ScriptedRpcCheck.class.getResourceAsStream(file)) {
-            if (in == null) {
-                throw new IllegalStateException(file + " is missing");
-            }
-            text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        String text = PackagedText.of(ScriptedRpcCheck.class, file);
         int number = 0;
         for (String conversation : text.split("\n\n", -1)) {
             List<String> lines =

@@ -7,8 +7,8 @@ import raft.harness.search.Deadline;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchListener;
-import raft.harness.search.Shrinker;
 import raft.harness.support.files.FileTools;
+import raft.harness.support.text.Plural;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -248,7 +248,7 @@ public final class Replay {
 
     private String progress(FixEvidence begun) {
         if (!quota.checksFix()) {
-            return "it has not shown in " + Shrinker.count(runs.size(), "run");
+            return "it has not shown in " + Plural.of(runs.size(), "run");
         }
         FixEvidence needed = quota.needed();
         String counts =

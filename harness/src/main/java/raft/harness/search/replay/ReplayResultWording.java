@@ -9,8 +9,8 @@ import raft.harness.plan.FailureRate;
 import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.Shrinker;
 import raft.harness.subject.ProgramDigest;
+import raft.harness.support.text.Plural;
 import raft.harness.virtual.sim.Divergence;
 
 import java.io.IOException;
@@ -112,7 +112,7 @@ public record ReplayResultWording(ReplayResult result) {
     }
 
     private String occasions() {
-        return Shrinker.count(result.passCount(), "occasion");
+        return Plural.of(result.passCount(), "occasion");
     }
 
     private String likeness() throws IOException {
@@ -232,7 +232,7 @@ public record ReplayResultWording(ReplayResult result) {
                 + (variants == 0
                         ? ""
                         : " The finding did not show in %s of its faults either."
-                                .formatted(Shrinker.count(variants, "variant")));
+                                .formatted(Plural.of(variants, "variant")));
     }
 
     private String caveat() {

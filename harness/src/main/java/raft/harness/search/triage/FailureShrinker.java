@@ -39,6 +39,7 @@ import raft.harness.search.replay.ReplayRun;
 import raft.harness.search.replay.SavedTestPlayer;
 import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.subject.Subject;
+import raft.harness.support.text.Plural;
 import raft.harness.virtual.sim.NodeCode;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.SimRun;
@@ -265,7 +266,7 @@ public final class FailureShrinker {
         return String.format(
                 Locale.ROOT,
                 "%s in %.1f s",
-                Shrinker.count(finding.run().results().faults().size(), "fault"),
+                Plural.of(finding.run().results().faults().size(), "fault"),
                 finding.run().results().seconds());
     }
 }

@@ -17,6 +17,7 @@ import raft.harness.search.SearchListener;
 import raft.harness.search.Shrinker;
 import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
+import raft.harness.support.text.Plural;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -307,8 +308,8 @@ final class ShrinkingOracle implements Shrinker.Oracle {
                     "shrinking",
                     "shrinking: %s after %s, at most %d s left"
                             .formatted(
-                                    Shrinker.count(smallest.faults().size(), "fault"),
-                                    Shrinker.count(runCount + ended.size(), "run"),
+                                    Plural.of(smallest.faults().size(), "fault"),
+                                    Plural.of(runCount + ended.size(), "run"),
                                     Math.round(end.secondsLeft())));
             pool.poll();
         }

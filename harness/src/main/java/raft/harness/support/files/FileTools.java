@@ -1,6 +1,8 @@
 package raft.harness.support.files;
 
-import raft.checker.history.Encodings;
+import org.apache.commons.io.file.PathUtils;
+
+import raft.checker.history.Surrogates;
 import raft.checker.history.TemporaryFiles;
 
 import java.io.BufferedWriter;
@@ -37,7 +39,7 @@ public final class FileTools {
     /** Writes a text that may quote a store or a history, and so may have any character. */
     public static Path writeText(Path file, CharSequence text, OpenOption... options)
             throws IOException {
-        return Files.writeString(file, Encodings.encodable(text.toString()), options);
+        return Files.writeString(file, Surrogates.encodable(text.toString()), options);
     }
 
     /** Opens a file for JSON that may have any character; see {@link #writeText}. */
@@ -47,7 +49,7 @@ public final class FileTools {
                 new Writer() {
                     @Override
                     public void write(char[] text, int from, int count) throws IOException {
-                        out.write(Encodings.encodable(new String(text, from, count)));
+                        out.write(Surrogates.encodable(new String(text, from, count)));
                     }
 
                     @Override
@@ -86,14 +88,7 @@ public final class FileTools {
             return;
         }
         Files.createDirectories(to.toAbsolutePath().getParent());
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
-                Files.copy(
-                        path,
-                        to.resolve(from.relativize(path).toString()),
-                        LinkOption.NOFOLLOW_LINKS);
-            }
-        }
+        var _ = PathUtils.copyDirectory(from, to, LinkOption.NOFOLLOW_LINKS);
     }
 
     /**

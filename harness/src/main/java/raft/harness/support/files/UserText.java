@@ -1,15 +1,14 @@
 package raft.harness.support.files;
 
-import raft.checker.history.Encodings;
+import org.apache.commons.lang3.Strings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.Reader;
 import java.nio.channels.FileChannel;
-import java.nio.charset.Charset;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Locale;
 import java.util.Set;
 
-/** Reads a text file that a person wrote, in whichever way their editor saved it. */
+/**
+ * Reads a text file that a person wrote, in UTF-8, or in UTF-16 or UTF-32 with a byte order mark.
+ */
 public final class UserText {
     /**
      * Size of any file that is read whole, in bytes. Saved searches and sessions are the largest.
@@ -35,42 +36,40 @@ public final class UserText {
     /**
      * Returns the text without a byte order mark, and with "\n" for every kind of line end.
      *
-     * @throws IOException if the file cannot be read, is too large, or is in none of the {@link
-     *     Encodings}
+     * @throws IOException if the file cannot be read, is too large, or is in another encoding
      */
     public static String read(Path file) throws IOException {
         return read(file, SIZE_MAX);
     }
 
     /**
-     * As {@link #read(Path)}, for the words of a command line.
+     * As {@link #read(Path)}, for a file that must be smaller.
      *
      * @param sizeMax in bytes, a multiple of 1000
      */
-    public static String readWords(Path file, int sizeMax) throws IOException {
-        String text = read(file, sizeMax);
-        if (text.indexOf(0) >= 0) {
-            throw new IOException(file + " has zero bytes in it; save it as plain text");
+    public static String read(Path file, int sizeMax) throws IOException {
+        String text;
+        try (Reader in = new YamlUnicodeReader(new ByteArrayInputStream(bytes(file, sizeMax)))) {
+            text = in.readAllAsString();
+        } catch (CharacterCodingException e) {
+            throw new IOException(
+                    file + " has damaged bytes or another encoding; save it as UTF-8", e);
         }
-        return text;
+        if (text.indexOf(0) >= 0) {
+            throw new IOException(file + " has zero bytes in it; save it as plain text in UTF-8");
+        }
+        return text.replace("\r\n", "\n").replace('\r', '\n');
     }
 
-    private static String read(Path file, int sizeMax) throws IOException {
-        try (var in = new BufferedInputStream(new ByteArrayInputStream(bytes(file, sizeMax)))) {
-            Charset charset = Encodings.of(in);
-            ByteBuffer bytes = ByteBuffer.wrap(in.readAllBytes());
-            CharBuffer text = CharBuffer.allocate(bytes.remaining());
-            boolean damaged = charset.newDecoder().decode(bytes, text, true).isError();
-            String read = text.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
-            if (damaged) {
-                throw new IOException(
-                        "%s, line %d: these bytes are not %s; save the file as UTF-8"
-                                .formatted(
-                                        file,
-                                        read.chars().filter(c -> c == '\n').count() + 1,
-                                        charset));
-            }
-            return read;
+    /**
+     * Decodes a source or a document of which only the ASCII matters, so other bytes may be
+     * damaged.
+     */
+    public static String leniently(byte[] bytes) throws IOException {
+        try (var in = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+            // The reader learns its encoding at the first read.
+            var _ = in.read(new char[0]);
+            return Strings.CS.removeStart(new String(bytes, in.getEncoding()), "\ufeff");
         }
     }
 

@@ -35,7 +35,7 @@ final class ProtoParser {
 
     private ProtoParser(String path, String text) {
         file = new ProtoFile(path, new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
-        for (Matcher token = TOKEN.matcher(text.replace("\ufeff", "")); token.find(); ) {
+        for (Matcher token = TOKEN.matcher(text); token.find(); ) {
             if (!token.group().startsWith("//") && !token.group().startsWith("/*")) {
                 tokens.add(token.group());
             }

@@ -1,8 +1,8 @@
 package raft.harness.traffic.decode;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import org.jspecify.annotations.Nullable;
+
+import raft.harness.support.files.UserText;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +97,7 @@ final class ProtoSearch extends SimpleFileVisitor<Path> {
         try (source) {
             byte[] text = source.readNBytes(FILE_BYTES);
             bytes += text.length;
-            files.add(ProtoParser.parse(path, new String(text, UTF_8)));
+            files.add(ProtoParser.parse(path, UserText.leniently(text)));
         }
     }
 

@@ -1,17 +1,13 @@
 package raft.harness.traffic.decode;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.base.Suppliers;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.support.text.PackagedText;
 import raft.harness.traffic.decode.ProtoFile.Field;
 import raft.harness.traffic.decode.ProtoFile.Message;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,13 +155,11 @@ public final class Protos {
     private ProtoFile resource(String name) {
         return byPath.computeIfAbsent(
                 name,
-                _ -> {
-                    try (InputStream text = Protos.class.getResourceAsStream(name)) {
-                        return ProtoParser.parse(
-                                name, text == null ? "" : new String(text.readAllBytes(), UTF_8));
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+                _ ->
+                        ProtoParser.parse(
+                                name,
+                                Protos.class.getResource(name) == null
+                                        ? ""
+                                        : PackagedText.of(Protos.class, name)));
     }
 }

@@ -7,6 +7,7 @@ import raft.harness.clients.program.Message;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Chapter;
+import raft.harness.support.text.Plural;
 
 import java.util.Arrays;
 import java.util.List;
@@ -205,8 +206,7 @@ public final class ReportedStateRules {
                                 + " leads term "
                                 + state.term()
                                 + " with only "
-                                + votes
-                                + (votes == 1 ? " vote" : " votes")
+                                + Plural.of(votes, "vote")
                                 + " of that term");
             }
         }
@@ -352,8 +352,7 @@ public final class ReportedStateRules {
                             + " for "
                             + (nowMillis - leadsSinceMillis[node.number])
                             + " ms without adding an entry, so "
-                            + waiting
-                            + (waiting == 1 ? " entry" : " entries")
+                            + Plural.of(waiting, "entry", "entries")
                             + " of earlier terms cannot be committed");
         }
     }

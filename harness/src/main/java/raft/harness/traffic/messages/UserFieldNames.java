@@ -94,7 +94,7 @@ public final class UserFieldNames {
         for (Path folder : Stream.concat(folders.stream(), Stream.of(Path.of(""))).toList()) {
             Path file = folder.resolve(FILE);
             if (Files.exists(file)) {
-                return parse(UserText.readWords(file, BYTES_MAX), file.toString());
+                return parse(UserText.read(file, BYTES_MAX), file.toString());
             }
         }
         return NONE;

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +57,7 @@ final class UserTextTest {
         try (var writer = new RandomAccessFile(pipe.toFile(), "rw")) {
             writer.writeBytes("x".repeat(1001));
 
-            assertThatThrownBy(() -> UserText.readWords(pipe, 1000))
+            assertThatThrownBy(() -> UserText.read(pipe, 1000))
                     .hasMessageContaining("limit of 1 KB");
         }
     }
@@ -68,7 +67,8 @@ final class UserTextTest {
     void commentAndContinuationEndWithEveryKindOfLineEnd(String end) throws IOException {
         String options = "# small\n--nodes \\\n 3 # odd\n--seed 1\n".replace("\n", end);
         for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
-            for (String mark : List.of("", "\ufeff")) {
+            for (String mark :
+                    charset.equals("UTF-8") ? List.of("", "\ufeff") : List.of("\ufeff")) {
                 Path file =
                         Files.writeString(
                                 folder.resolve("options"),
@@ -82,15 +82,12 @@ final class UserTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\n", "\r\n", "\r"})
-    void damagedBytesAreReportedWithTheirLine(String end) throws IOException {
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16LE"})
+    void anotherEncodingIsRefused(String charset) throws IOException {
         Path file =
-                Files.writeString(
-                        folder.resolve("text"),
-                        String.join(end, "a", "b", "é c"),
-                        StandardCharsets.ISO_8859_1);
+                Files.writeString(folder.resolve("text"), "a\nb\né c", Charset.forName(charset));
 
         assertThatThrownBy(() -> UserText.read(file))
-                .hasMessageContaining("line 3: these bytes are not UTF-8");
+                .hasMessageContainingAll("save it as", "UTF-8");
     }
 }

@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import raft.harness.support.files.FileTools;
+import raft.harness.support.text.Plural;
 import raft.shell.command.ShutdownHook;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -264,11 +265,7 @@ public final class NodeBench implements Callable<Integer> {
         line.put("kind", write ? "write" : "read");
         line.put("clients", clientCount);
         line.put("raft", mine.figures());
-        String name =
-                line.get("kind")
-                        + "s, "
-                        + clientCount
-                        + (clientCount == 1 ? " client" : " clients");
+        String name = line.get("kind") + "s, " + Plural.of(clientCount, "client");
         String ratio = "";
         if (other != null) {
             double times = mine.perSecond() / other.perSecond();
