@@ -11,6 +11,7 @@ import raft.harness.cluster.Offer;
 import raft.harness.subject.PlaceholderException;
 import raft.harness.support.files.NewerFormatException;
 import raft.harness.support.os.SudoFiles;
+import raft.shell.command.ArgumentFileCheck;
 import raft.shell.command.CommandExecution;
 import raft.shell.command.Crashes;
 import raft.shell.command.ExitStatus;
@@ -44,6 +45,7 @@ import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
 
 import java.io.BufferedWriter;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -273,7 +275,10 @@ public final class Main implements Runnable, HelpText.Grouped {
                     @Override
                     public ParseResult parseArgs(String... words) {
                         try {
+                            ArgumentFileCheck.check(words);
                             return super.parseArgs(words);
+                        } catch (IOException e) {
+                            throw new ParameterException(this, e.getMessage(), e);
                         } catch (InitializationException e) {
                             // picocli would print a stack trace for an @FILE that it cannot read.
                             throw new ParameterException(

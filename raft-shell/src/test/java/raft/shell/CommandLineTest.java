@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ final class CommandLineTest {
     }
 
     @Test
+    @Tag("packaged")
     void aSeedNeverTestsOurNodeInAProjectOfAnotherStore(@TempDir Path project) throws IOException {
         Files.writeString(project.resolve("raft.options"), "--system etcd");
         for (String command : List.of("replay", "shrink")) {

@@ -101,7 +101,6 @@ final class EveryCommandTest {
                         "test --cluster sim --seed 7 --time-limit 2s --faults none --store HERE;"
                                 + " replay --store HERE",
                         "search --count 1 --time-limit 5s --store HERE",
-                        "search --count 1 --time-limit 5s --store HERE",
                         "check",
                         "report",
                         "history list",
@@ -121,27 +120,19 @@ final class EveryCommandTest {
 
     /** Commands that are not tested here, with the reason. */
     private static final Map<String, String> ELSEWHERE =
-            Map.of(
-                    "output",
-                    "simulated nodes print nothing",
-                    "doctor",
-                    "its status depends on the machine; see DoctorCommandTest",
-                    "clean",
-                    "removes the leftovers of other tests",
-                    "history open",
-                    "opens a browser",
-                    "serve",
-                    "runs until the user stops it",
-                    "findings keep",
-                    "writes to the working folder; see FindingLifeTest",
-                    "findings accept",
-                    "writes to the working folder; see FindingLifeTest",
-                    "findings export",
-                    "needs a finding; see FindingLifeTest",
-                    "nightly",
-                    "runs for minutes, see its own test",
-                    "sim score",
-                    "runs for minutes, see its own test");
+            Map.ofEntries(
+                    Map.entry("output", "simulated nodes print nothing"),
+                    Map.entry("doctor", "its status depends on the machine; see DoctorCommandTest"),
+                    Map.entry("clean", "removes the leftovers of other tests"),
+                    Map.entry("history open", "opens a browser"),
+                    Map.entry("serve", "runs until the user stops it"),
+                    Map.entry("findings keep", "writes to the working folder; see FindingLifeTest"),
+                    Map.entry(
+                            "findings accept", "writes to the working folder; see FindingLifeTest"),
+                    Map.entry("findings export", "needs a finding; see FindingLifeTest"),
+                    Map.entry("shrink", "needs a failure; see ShrinkTest"),
+                    Map.entry("nightly", "runs for minutes, see its own test"),
+                    Map.entry("sim score", "runs for minutes, see its own test"));
 
     @TempDir private Path folder;
 

@@ -7,6 +7,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.testing.NeedsPrograms;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Input beyond a limit is bad usage, and the answer is short. */
@@ -55,5 +57,14 @@ final class InputLimitsTest {
     void argumentFileOnTheCommandLineAndInTheShell() {
         assertRefused("raft: /dev/zero is a device", "test", "@/dev/zero");
         assertRefused("raft: /dev/zero is a device", "shell", "-c", "up @/dev/zero");
+    }
+
+    @Test
+    void argumentFileThatIsTooLargeOrHasAMark() throws IOException {
+        Path large = Files.writeString(folder.resolve("large"), "x ".repeat(500_001));
+        Path marked = Files.writeString(folder.resolve("marked"), "\ufeff--nodes 3");
+
+        assertRefused("larger than the limit of 1 MB", "test", "@" + large);
+        assertRefused("begins with a byte order mark", "test", "@" + marked);
     }
 }

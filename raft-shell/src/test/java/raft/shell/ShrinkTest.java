@@ -12,6 +12,8 @@ import raft.harness.search.ShrunkRuns;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.testing.NeedsPrograms;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,16 @@ final class ShrinkTest extends OneNodeProject {
         assertThat(shrunk.out()).contains("did not show again", "To check a fix: ./raft replay");
         assertThat(outside.resolve("small.json")).doesNotExist();
         assertThat(lab.root().resolve("latest").toRealPath()).isEqualTo(run);
+    }
+
+    @Test
+    void jsonIsOneObject() {
+        Commands.Ended shrunk = lab.run("shrink", "--budget", "1s", "--output", "json");
+
+        assertThat(shrunk.status()).as("%s", shrunk).isOne();
+        assertThat(shrunk.out().lines()).hasSize(1);
+        assertThat(JsonMapper.shared().readTree(shrunk.out()).path("verdict").asString())
+                .isEqualTo("violation");
     }
 
     @Test

@@ -51,6 +51,8 @@ public final class ShortHelp {
                     usual("--bin --run --bug --count --budget --nodes --faults --workload"),
                     "replay",
                     usual("--budget --deadline --debug --bug --events --output"),
+                    "shrink",
+                    usual("--budget --file --bug --output"),
                     "why",
                     usual("--model --save --bin --trust --output"),
                     "load",

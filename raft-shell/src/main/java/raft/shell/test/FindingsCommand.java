@@ -213,8 +213,7 @@ public final class FindingsCommand implements Callable<Integer> {
     @Command(
             name = "keep",
             mixinStandardHelpOptions = true,
-            description =
-                    "Shrink a finding, and keep it as a regression test; also undoes 'accept'",
+            description = "Shrink a finding and keep it as a regression test; undoes 'accept'",
             footer = "Example: raft findings keep latest")
     static final class Keep extends OfFinding {
         @Override

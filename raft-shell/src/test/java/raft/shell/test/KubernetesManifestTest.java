@@ -29,14 +29,14 @@ final class KubernetesManifestTest {
                 manifest("--env=DB_PASSWORD=example-1234", "--env=api.token", "--env=SIZE=3");
         JsonNode environment = environment(manifest);
         String create =
-                "kubectl create secret generic raft-sim-run"
+                "kubectl create secret generic raft-search"
                         + " --from-literal=DB_PASSWORD=\"${DB_PASSWORD:?}\""
                         + " --from-literal=api_token=\"${api_token:?}\"";
 
         assertThat(environment.valueStream().map(one -> one.path("name").asString()))
                 .containsExactly("DB_PASSWORD", "api.token");
         assertThat(environment.at("/1/valueFrom/secretKeyRef").toString())
-                .isEqualTo("{\"name\":\"raft-sim-run\",\"key\":\"api_token\"}");
+                .isEqualTo("{\"name\":\"raft-search\",\"key\":\"api_token\"}");
         assertThat(manifest.text()).contains(create).doesNotContain("example-1234");
         assertThat(manifest.advice()).singleElement().asString().endsWith(create);
     }

@@ -134,6 +134,8 @@ final class HistoryText implements Closeable {
 
     /** A file that was cut inside its last character ends before that character. */
     private final class Decoded extends YamlUnicodeReader {
+        private boolean isCut;
+
         Decoded(InputStream bytes) {
             super(bytes);
         }
@@ -141,9 +143,10 @@ final class HistoryText implements Closeable {
         @Override
         public int read(char[] into, int offset, int length) throws IOException {
             try {
-                return super.read(into, offset, length);
+                return isCut ? -1 : super.read(into, offset, length);
             } catch (CharacterCodingException e) {
                 if (hasEnded) {
+                    isCut = true;
                     return -1;
                 }
                 throw new HistoryFormatException(

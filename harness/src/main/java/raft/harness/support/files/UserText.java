@@ -73,6 +73,10 @@ public final class UserText {
         }
     }
 
+    public static boolean isPipe(Path file) throws IOException {
+        return ((int) Files.getAttribute(file, "unix:mode") & TYPE) == PIPE;
+    }
+
     private static byte[] bytes(Path file, int sizeMax) throws IOException {
         BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
         if (found.isDirectory()) {
@@ -81,8 +85,7 @@ public final class UserText {
         if (found.size() > sizeMax) {
             throw tooLarge(file, sizeMax);
         }
-        boolean isPipe =
-                found.isOther() && ((int) Files.getAttribute(file, "unix:mode") & TYPE) == PIPE;
+        boolean isPipe = found.isOther() && isPipe(file);
         if (found.isOther()
                 && !isPipe
                 && !Set.of("/dev/null", "/dev/stdin").contains(file.toString())) {
