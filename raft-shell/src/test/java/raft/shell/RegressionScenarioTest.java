@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.explain.report.SavedRun;
 import raft.harness.plan.Simulation;
 import raft.testing.NeedsPrograms;
 
@@ -39,12 +40,17 @@ final class RegressionScenarioTest {
         Files.setLastModifiedTime(scenario, yesterday);
     }
 
+    /** {@link SavedFailureTableTest} goes on until a fix is confirmed. */
     @Test
-    void correctedProgramIsValid() throws IOException {
+    void theCorrectedProgramPassesButOnePassIsNoFix() throws IOException {
         correct();
 
-        assertThat(test()).as("%s", out).isZero();
-        assertThat(out.toString()).contains("FIXED");
+        int status =
+                run("replay", scenario.toString(), "--store", folder.toString(), "--budget", "1ms");
+
+        assertThat(status).as("%s", out).isEqualTo(2);
+        assertThat(out.toString()).contains("That does not show a fix").doesNotContain("FIXED");
+        assertThat(new SavedRun(folder.resolve("latest")).results().verdict()).isEqualTo("valid");
     }
 
     /** The edited scenario stands for a simulation that misses the bug: one node never votes. */

@@ -219,20 +219,24 @@ public final class TerminalSummary {
                                 && !results.linearizability().equals("violation")));
     }
 
-    /** The names of some invariants are sentences, which must not seem to hold. */
-    private static boolean beginsWithInvariant(Results results) {
+    /**
+     * Returns the first reason, with the invariant that it breaks. The names of some invariants are
+     * sentences, which must not seem to hold.
+     */
+    private static String firstReason(Results results) {
+        String reason = results.reasons().getFirst();
         return results.brokenRules().stream()
-                .anyMatch(broken ->
-                        broken.words().equals(results.reasons().getFirst())
-                                && !Rules.speaksForItself(Rules.named(broken.rule())));
+                .filter(broken -> broken.words().equals(reason))
+                .map(Results.BrokenRule::rule)
+                .filter(rule -> !Rules.speaksForItself(Rules.named(rule)))
+                .findFirst()
+                .map(rule -> "broken: " + (reason.contains(rule) ? "" : rule + ": ") + reason)
+                .orElse(reason);
     }
 
     private static String verdict(Results results) {
         if (namesReason(results)) {
-            return results.verdict().toUpperCase(Locale.ROOT)
-                    + ": "
-                    + (beginsWithInvariant(results) ? "broken: " : "")
-                    + results.reasons().getFirst();
+            return results.verdict().toUpperCase(Locale.ROOT) + ": " + firstReason(results);
         }
         if (results.isIncomplete()) {
             return "NO ANOMALY FOUND: the history is not shown to be " + results.promise() + ".";
