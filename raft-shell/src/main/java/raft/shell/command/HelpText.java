@@ -131,7 +131,9 @@ public final class HelpText extends Help {
 
     private String summary(String subcommand) {
         UsageMessageSpec usage =
-                commandSpec().subcommands().get(subcommand).getCommandSpec().usageMessage();
+                Objects.requireNonNull(commandSpec().subcommands().get(subcommand))
+                        .getCommandSpec()
+                        .usageMessage();
         String[] words = usage.header().length > 0 ? usage.header() : usage.description();
         return words[0].replaceFirst("\\.$", "");
     }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** What {@code replay} and {@code shrink} share: the failure that the user names, and its nodes. */
@@ -103,10 +104,12 @@ abstract class SavedFailureCommand implements Callable<Integer>, InSession {
         }
         SavedFailure source = saved(() -> ReplayTarget.read(paths.getFirst()));
         // After a replay that has passed, the user still asks about the same finding.
-        Path replayed = run.equals(LATEST) ? saved(source::replayed) : null;
-        return replayed == null
-                ? ReplayTarget.of(source, nodes.given(), consent)
-                : target(replayed);
+        Optional<Path> replayed =
+                run.equals(LATEST)
+                        ? saved(() -> Optional.ofNullable(source.replayed()))
+                        : Optional.empty();
+        return replayed.map(this::target)
+                .orElseGet(() -> ReplayTarget.of(source, nodes.given(), consent));
     }
 
     final ReplayTarget target(Path file) {
@@ -118,12 +121,12 @@ abstract class SavedFailureCommand implements Callable<Integer>, InSession {
     }
 
     @FunctionalInterface
-    private interface Reading<T extends @Nullable Object> {
+    private interface Reading<T> {
         T read() throws IOException;
     }
 
     /** A saved file that cannot be read is bad input, and no error of the lab. */
-    private static <T extends @Nullable Object> T saved(Reading<T> reading) {
+    private static <T> T saved(Reading<T> reading) {
         try {
             return reading.read();
         } catch (IOException e) {
