@@ -92,7 +92,7 @@ final class UsersInputTest {
         assertThat(Commands.execute(out, err, "@" + file)).isZero();
         assertThat(out.toString()).contains("partition");
         assertThat(Commands.execute(out, err, "test", "@" + folder)).isEqualTo(254);
-        assertThat(err.toString()).contains("name a text file").doesNotContain("Exception");
+        assertThat(err.toString()).contains("is a folder; name a file").doesNotContain("Exception");
     }
 
     @Test

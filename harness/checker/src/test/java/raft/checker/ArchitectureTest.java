@@ -28,9 +28,12 @@ final class ArchitectureTest {
                 .check(CHECKER);
     }
 
+    /** The library that decodes text is optional, because the Java API reads no file. */
     @Test
-    void checkerNeedsNoOtherLibrary() {
+    void onlyTheReadingOfFilesNeedsAnotherLibrary() {
         classes()
+                .that()
+                .haveNameNotMatching(".*HistoryText\\$Decoded")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("java..", "raft.checker..", "org.jspecify..")

@@ -70,7 +70,7 @@ record Document(String name) {
         return BLOCK.matcher(text()).replaceAll("").replaceAll("(?m)^ {4}.*$", "");
     }
 
-    private String text() {
+    String text() {
         try {
             return Files.readString(file());
         } catch (IOException e) {

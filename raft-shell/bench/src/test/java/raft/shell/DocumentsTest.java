@@ -76,7 +76,17 @@ final class DocumentsTest {
         assertThat(page.spans())
                 .filteredOn(span -> span.matches("--[a-z].*") && !FOREIGN.contains(span))
                 .filteredOn(span -> !OPTIONS.contains(span.split("[ =]", -1)[0]))
+                .filteredOn(span -> !isListedAsRemoved(page, span))
                 .isEmpty();
+    }
+
+    /** The first column of the changelog's table has the spellings that are gone. */
+    private static boolean isListedAsRemoved(Document page, String span) {
+        return page.name().equals("CHANGELOG.md")
+                && page.text()
+                        .lines()
+                        .filter(line -> line.startsWith("| "))
+                        .anyMatch(row -> row.split("\\|", -1)[1].contains("`" + span + "`"));
     }
 
     /** The node has options of its own. */
