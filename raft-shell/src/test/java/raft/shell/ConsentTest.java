@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** The saved run of a stranger starts no program without the user's consent. */
@@ -61,9 +60,15 @@ final class ConsentTest {
         assertThat(test.status()).as("%s", test).isEqualTo(1);
         Path run = folder.resolve("runs/latest").toRealPath();
         Path scenario = run.resolve("scenario.json");
-        edit(run.resolve("test.json"), tree -> tree.put("bin", program).remove("plantedBug"));
+        edit(
+                run.resolve("test.json"),
+                tree -> {
+                    tree.put("bin", program).remove("plantedBug");
+                    tree.withObject("/source").putArray("arguments").add("--bin").add(program);
+                });
         edit(scenario, tree -> tree.withObject("/showed").putObject("nodes").put("bin", program));
 
+        assertRefused("replay", Files.copy(scenario, folder.resolve("copy.json")).toString());
         assertRefused("replay", scenario.toString());
         assertRefused("shrink", scenario.toString());
         assertRefused("why", scenario.toString());
@@ -74,19 +79,13 @@ final class ConsentTest {
         assertThat(why.out().replaceAll("\\s+", " ")).contains("twice");
         assertThat(mark).doesNotExist();
 
-        for (List<String> command :
-                List.of(
-                        List.of(
-                                "replay",
-                                scenario.toString(),
-                                "--trust",
-                                "--store",
-                                commands.root().toString()),
-                        List.of("why", scenario.toString(), "--trust"))) {
-            var _ = run(command.toArray(String[]::new));
-            assertThat(Files.deleteIfExists(mark)).as("%s", command).isTrue();
-        }
+        var _ = run("why", scenario.toString(), "--trust");
+        assertThat(Files.deleteIfExists(mark)).isTrue();
         assertRefused("replay", scenario.toString());
+
+        // A replay is a test, after which the program counts as the user's own.
+        var _ = commands.run("replay", scenario.toString(), "--trust");
+        assertThat(mark).exists();
     }
 
     @Test

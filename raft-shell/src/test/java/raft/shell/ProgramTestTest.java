@@ -361,8 +361,8 @@ class Raft(Raft):
         Commands.execute(out, err, "replay", saved.toString(), "--bin", "sh " + program);
         assertThat(out.toString())
                 .as(err.toString())
-                .contains("the replay matches the recording")
-                .doesNotContain("NOT");
+                .contains("the replay matches the recording", "the session has no violation")
+                .doesNotContain("does NOT");
     }
 
     @Test

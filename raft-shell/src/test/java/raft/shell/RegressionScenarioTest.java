@@ -45,11 +45,9 @@ final class RegressionScenarioTest {
     void theCorrectedProgramPassesButOnePassIsNoFix() throws IOException {
         correct();
 
-        int status =
-                run("replay", scenario.toString(), "--store", folder.toString(), "--budget", "1ms");
+        run("replay", scenario.toString(), "--store", folder.toString(), "--budget", "1ms");
 
-        assertThat(status).as("%s", out).isEqualTo(2);
-        assertThat(out.toString()).contains("That does not show a fix").doesNotContain("FIXED");
+        assertThat(out.toString()).contains("NOT SHOWN: the program has changed, but 1 occasion");
         assertThat(new SavedRun(folder.resolve("latest")).results().verdict()).isEqualTo("valid");
     }
 

@@ -117,7 +117,7 @@ final class ShellFaultsTest {
                 "clock n1 -200ms",
                 "disk n1 full",
                 "inject kill-leader",
-                "cut n1 -- n2"
+                "partition n1 n2"
             })
     void aFaultEndsAfterItsTime(String fault) {
         assertThat(typed(fault + " --for 2s; wait 1s; faults")).contains("it ends at", ", until ");
