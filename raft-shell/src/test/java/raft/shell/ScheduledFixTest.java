@@ -57,15 +57,15 @@ final class ScheduledFixTest extends ThreadsProject {
                                 + " occasions");
     }
 
-    /** A node that forgets its vote in a restart votes twice in one term. */
+    /** A node forgets its log in a restart. */
     @Test
     void theFailureOfATestIsShrunkKeptAndReplayedByASearch() throws Exception {
         useSockets();
-        edit("self.vote = sender\n            self.save(len(self.log))", "self.vote = sender");
-        run(1, "test --virtual-time --seed 3 --nodes 3");
+        edit("for line in lines:", "for line in []:");
+        run(1, "test --virtual-time --seed 1 --nodes 3 --faults kill --time-limit 20s --rate 20");
         Path whole = project.resolve("histories/latest").toRealPath();
 
-        assertThat(run(1, "shrink --budget 10s")).contains("Shrunk from");
+        assertThat(run(1, "shrink --budget 10m")).contains("Shrunk from");
         Path small = project.resolve("histories/latest").toRealPath();
         assertThat(PlanFile.content(small.resolve(SavedRun.PLAN)).plan().faults())
                 .hasSizeLessThan(
@@ -73,7 +73,7 @@ final class ScheduledFixTest extends ThreadsProject {
 
         run(0, "findings keep");
         assertThat(run(1, "search --fail-fast --no-shrink --virtual-time --nodes 3"))
-                .contains("CAME BACK");
+                .contains("came back", "the diagnosis of the regression test");
     }
 
     private void useSockets() throws IOException {

@@ -127,9 +127,15 @@ public final class ShrinkCommand extends SavedFailureCommand {
         }
     }
 
+    static String sizes(FailureShrinker.Shrunk shrunk) {
+        return shrunk.before().equals(shrunk.after())
+                ? "No smaller run has failed in this time, so it stays at " + shrunk.after() + "."
+                : "Shrunk from " + shrunk.before() + " to " + shrunk.after() + ".";
+    }
+
     private void print(FailureShrinker.Shrunk shrunk, SearchConsole console) throws IOException {
         console.found(shrunk.finding(), shrunk.recorded());
-        console.print("Shrunk from " + shrunk.before() + " to " + shrunk.after() + ".");
+        console.print(sizes(shrunk));
         if (histories.json()) {
             SimOutput.print(
                     histories.out(), TestOutput.json(shrunk.finding(), histories.err()).toString());

@@ -35,7 +35,7 @@ record ShrinkingBeforeKeep(CommandLine command, @Nullable Session session, Path 
                 | UsageException
                 | IllegalArgumentException
                 | Offer.RefusedException e) {
-            return asItIs(run, "its nodes cannot start here; 'raft shrink' says why");
+            return asItIs(run, "its run cannot be repeated here; 'raft shrink' says why");
         }
     }
 
@@ -53,7 +53,7 @@ record ShrinkingBeforeKeep(CommandLine command, @Nullable Session session, Path 
             if (shrunk == null || !shrunk.finding().hasRun()) {
                 return asItIs(run, "it did not show again");
             }
-            console.tell("shrunk from " + shrunk.before() + " to " + shrunk.after());
+            console.tell(ShrinkCommand.sizes(shrunk));
             return shrunk.finding().evidence();
         }
     }

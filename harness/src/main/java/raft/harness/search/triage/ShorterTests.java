@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Plays a failed test again with a part of its faults, and only for as long as these need. A plan
@@ -51,23 +52,29 @@ final class ShorterTests {
         return handle -> player.playPart(early, time, seedOffset, handle);
     }
 
-    /**
-     * Removes the time of the faults that are left out. Each kept fault keeps the pause before it.
-     */
+    /** Shortens each pause between the faults to the longest pause of the whole plan. */
     static FaultPlan withoutGaps(FaultPlan part, List<PlannedFault> whole) {
+        long longest = starts(whole).map(start -> pauseBefore(start, whole)).max().orElse(0);
+        List<PlannedFault> kept = part.faults();
         List<PlannedFault> moved = new ArrayList<>();
-        long savedMillis = 0;
-        for (PlannedFault fault : part.faults()) {
-            long keptEnd = endMillis(before(fault, part.faults()));
-            long wholeEnd = Math.min(fault.startMillis(), endMillis(before(fault, whole)));
-            savedMillis += Math.max(0, wholeEnd - keptEnd);
-            moved.add(fault.at(fault.startMillis() - savedMillis, fault.endMillis() - savedMillis));
+        for (PlannedFault fault : kept) {
+            long saved =
+                    starts(kept)
+                            .filter(start -> start <= fault.startMillis())
+                            .map(start -> Math.max(0, pauseBefore(start, kept) - longest))
+                            .sum();
+            moved.add(fault.at(fault.startMillis() - saved, fault.endMillis() - saved));
         }
         return part.with(moved);
     }
 
-    private static List<PlannedFault> before(PlannedFault fault, List<PlannedFault> faults) {
-        return faults.stream().filter(other -> other.startMillis() < fault.startMillis()).toList();
+    private static LongStream starts(List<PlannedFault> faults) {
+        return faults.stream().mapToLong(PlannedFault::startMillis).distinct();
+    }
+
+    private static long pauseBefore(long startMillis, List<PlannedFault> faults) {
+        var earlier = faults.stream().filter(one -> one.startMillis() < startMillis).toList();
+        return Math.max(0, startMillis - endMillis(earlier));
     }
 
     private static long endMillis(List<PlannedFault> faults) {

@@ -13,7 +13,12 @@ import java.util.List;
 
 final class ShorterTestsTest {
     private static final List<PlannedFault> WHOLE =
-            List.of(fault(1, 2, 7), fault(2, 11, 16), fault(3, 13, 16), fault(4, 20, 25));
+            List.of(
+                    fault(1, 2, 7),
+                    fault(2, 11, 16),
+                    fault(3, 13, 16),
+                    fault(4, 20, 25),
+                    fault(5, 20, 22));
 
     private static PlannedFault fault(long id, long startSeconds, long endSeconds) {
         return new PlannedFault(
@@ -26,7 +31,8 @@ final class ShorterTestsTest {
         "1 2, 2-7 11-16",
         "4, 4-9",
         "1 4, 2-7 11-16",
-        "2 3, 4-9 6-9"
+        "2 3, 4-9 6-9",
+        "4 5, 4-9 4-6"
     })
     void keptFaultsKeepTheirPausesAndOverlaps(String ids, String seconds) {
         List<String> kept = List.of(ids.split(" "));
