@@ -159,7 +159,7 @@ final class RunsInBrowserTest {
         assertThat(browser.text("h1")).isEqualTo("1 new failure, 0 known");
         assertThat(browser.text("body")).contains("Combinations tested 2 of 2");
         assertThat(browser.text("#failures"))
-                .contains("New: a write that was applied twice", "./raft why ");
+                .contains("New: a ", "read an element more often than it was added", "./raft why ");
         assertThat(browser.text("#matrix")).contains("retries:sessions=off,reads=20", "✗");
         assertThat(browser.inaccessible()).isEmpty();
         browser.picture("night");

@@ -162,6 +162,9 @@ final class DocumentsTest {
             }
         }
         for (String span : page.spans()) {
+            if (isListedAsRemoved(page, span)) {
+                continue;
+            }
             if (span.startsWith("java ")) {
                 continue; // Here "./raft" is an argument.
             }

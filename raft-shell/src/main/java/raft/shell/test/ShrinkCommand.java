@@ -128,9 +128,9 @@ public final class ShrinkCommand extends SavedFailureCommand {
     }
 
     static String sizes(FailureShrinker.Shrunk shrunk) {
-        return shrunk.before().equals(shrunk.after())
-                ? "No smaller run has failed in this time, so it stays at " + shrunk.after() + "."
-                : "Shrunk from " + shrunk.before() + " to " + shrunk.after() + ".";
+        return shrunk.isSmaller()
+                ? "Shrunk from " + shrunk.before() + " to " + shrunk.after() + "."
+                : "No smaller run has failed, so it stays at " + shrunk.after() + ".";
     }
 
     private void print(FailureShrinker.Shrunk shrunk, SearchConsole console) throws IOException {

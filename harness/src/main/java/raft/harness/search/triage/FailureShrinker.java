@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
@@ -78,7 +79,8 @@ public final class FailureShrinker {
             @Nullable Finding recorded,
             Path schedule,
             String before,
-            String after) {}
+            String after,
+            boolean isSmaller) {}
 
     private final SavedFailure source;
     private final ReplayOptions options;
@@ -162,7 +164,8 @@ public final class FailureShrinker {
                 recorded,
                 file,
                 Shrinker.size(whole),
-                Shrinker.size(small.scenario()));
+                Shrinker.size(small.scenario()),
+                !Shrinker.size(whole).equals(Shrinker.size(small.scenario())));
     }
 
     private @Nullable Shrunk onClusters(Subject subject) throws IOException, InterruptedException {
@@ -182,7 +185,8 @@ public final class FailureShrinker {
                         best,
                         Files.exists(scenario) ? scenario : best.run().planFile(),
                         size(whole),
-                        size(best));
+                        size(best),
+                        isSmaller(best.run().results(), whole.run().results()));
             } finally {
                 pool.keepOnly(best == null ? List.of() : List.of(best.run()));
             }
@@ -260,6 +264,11 @@ public final class FailureShrinker {
         }
         Duration needed = Duration.ofMillis(test.timeMillis()).multipliedBy(RUNS_IN_REAL_TIME);
         return Comparators.min(REAL_TIME_MAX, Comparators.max(USUAL_TIME, needed));
+    }
+
+    /** The lengths of two runs in real time always differ a little. */
+    private static boolean isSmaller(Results part, Results whole) {
+        return part.faults().size() < whole.faults().size() || part.seconds() + 1 < whole.seconds();
     }
 
     private static String size(Finding finding) {
