@@ -37,6 +37,7 @@ public final class OlderResults {
      */
     public static void upgrade(ObjectNode results, Path history) {
         addBrokenRules(results);
+        renameOptions(results);
         for (JsonNode broken : results.path("brokenRules")) {
             if (broken instanceof ObjectNode rule && !rule.has("finding")) {
                 rule.put("finding", finding(rule));
@@ -52,6 +53,18 @@ public final class OlderResults {
         }
         if (results.has("counterexample") && !results.has("counterexampleEvents")) {
             addEvents(results);
+        }
+    }
+
+    /** The command that version 0.1.0 has saved is the only way to repeat its run. */
+    private static void renameOptions(ObjectNode results) {
+        String repeat = results.path("repeat").asString("");
+        if (repeat.contains(" --operation-timeout ")) {
+            results.put(
+                    "repeat",
+                    repeat.replace(" --operation-timeout ", " --timeout ")
+                            .replace(" --time ", " --time-limit ")
+                            .replace(" --plant ", " --bug "));
         }
     }
 
