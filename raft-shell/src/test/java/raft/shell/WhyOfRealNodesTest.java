@@ -86,7 +86,7 @@ final class WhyOfRealNodesTest {
 
     @Test
     @Tag("nightly")
-    void thePlanOfAFindingFailsUntilTheBugIsFixed() throws IOException {
+    void theFindingOfASearchComesBackInAReplay() throws IOException {
         String[] bug = {
             "            self.become_follower()\n\n    def become",
             "            self.role = LEADER if self.role == LEADER else FOLLOWER\n\n    def become"
