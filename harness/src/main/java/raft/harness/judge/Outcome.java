@@ -6,14 +6,15 @@ import java.util.stream.Stream;
 /**
  * How a run ended, with the label and exit status of each outcome. The exit statuses are Jepsen's.
  *
- * <p>The outcomes are declared from best to worst. {@link Judgment#merge} relies on this order.
+ * <p>The outcomes are declared from best to worst. {@link Judgment#merge} and {@link CommandRecord}
+ * rely on this order.
  */
 public enum Outcome {
     /** The history is linearizable, and there is enough evidence to say so. */
     VALID("valid", 0),
     /** Nothing wrong was found, but too little was tested. */
     INSUFFICIENT_EVIDENCE("insufficient-evidence", 2),
-    /** The checker ran out of time or memory before it could decide. */
+    /** A check ran out of time or memory, or a violation is neither confirmed nor refuted. */
     UNKNOWN("unknown", 2),
     /** The harness or its environment failed. */
     ERROR("error", 255),
@@ -36,6 +37,14 @@ public enum Outcome {
                 .orElse(ERROR);
     }
 
+    /** Returns the best outcome with this exit status, or ERROR if there is none. */
+    public static Outcome ofStatus(int status) {
+        return Stream.of(values())
+                .filter(outcome -> outcome.exitStatus == status)
+                .findFirst()
+                .orElse(ERROR);
+    }
+
     /** Returns the name that is printed and written to results. */
     public String label() {
         return label;
@@ -48,6 +57,7 @@ public enum Outcome {
                 : label.toUpperCase(Locale.ROOT);
     }
 
+    /** Only {@link CommandRecord} may ask, because a command has more to weigh than one outcome. */
     public int exitStatus() {
         return exitStatus;
     }
