@@ -8,6 +8,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.Offer;
+import raft.harness.judge.CommandRecord;
+import raft.harness.judge.Outcome;
 import raft.harness.subject.PlaceholderException;
 import raft.harness.support.files.NewerFormatException;
 import raft.harness.support.os.SudoFiles;
@@ -15,12 +17,15 @@ import raft.shell.command.ArgumentFileCheck;
 import raft.shell.command.CommandExecution;
 import raft.shell.command.Crashes;
 import raft.shell.command.ExitStatus;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.HelpText;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
+import raft.shell.command.OutputForm;
 import raft.shell.command.OwnProcess;
 import raft.shell.command.SafeOutput;
 import raft.shell.command.ShortHelp;
+import raft.shell.command.StandardOutput;
 import raft.shell.command.TypedPaths;
 import raft.shell.drive.ClientCommand;
 import raft.shell.history.CheckCommand;
@@ -43,6 +48,8 @@ import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;
 import raft.shell.view.TerminalSize;
 import raft.shell.view.TextLines;
+
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -170,10 +177,11 @@ public final class Main implements Runnable, HelpText.Grouped {
         List<String> words = person ? List.of("shell") : List.of(args);
         // A script gets the exact bytes of a value from 'client get'.
         boolean exact = words.indexOf("client") == 0 && !isTerminal("out");
+        var bytes = new StandardOutput();
         PrintWriter out =
                 exact
-                        ? new PrintWriter(utf8(System.out), true)
-                        : SafeOutput.of(utf8(System.out), isTerminal("out"), true);
+                        ? new PrintWriter(utf8(bytes), true)
+                        : SafeOutput.of(utf8(bytes), isTerminal("out"), true);
         // The hook closes the cluster if the terminal is closed or the process gets SIGTERM.
         Thread closing =
                 new Thread(
@@ -185,11 +193,19 @@ public final class Main implements Runnable, HelpText.Grouped {
         Runtime.getRuntime().addShutdownHook(closing);
         OwnProcess.endWithStarter();
         Leftovers.remove();
-        int status = execute(session, words, out, err);
+        var record = new CommandRecord();
+        record.addStatus(execute(session, words, out, err));
         session.close();
         out.flush();
+        bytes.loss()
+                .ifPresent(sentence -> {
+                    err.println("raft: " + sentence);
+                    record.add(Outcome.ERROR, sentence);
+                });
         err.flush();
-        System.exit(crashes.status(status));
+        crashes.addTo(record);
+        record.end();
+        System.exit(record.exitStatus());
     }
 
     /** Runs the command that the arguments of {@code ./raft} name, and returns its exit status. */
@@ -348,46 +364,80 @@ public final class Main implements Runnable, HelpText.Grouped {
                 String path = failing.getCommandSpec().qualifiedName(" ");
                 complain(failing, "'" + path + " --help' shows all options", sentence);
             }
-            return ExitStatus.USAGE;
+            return withEarlierFindings(failing, ExitStatus.USAGE);
         });
-        commandLine.setExecutionExceptionHandler((problem, failing, result) -> {
-            // Some commands convert an argument themselves, so conversion errors also
-            // arrive here.
-            if (problem instanceof UsageException
-                    || problem instanceof NewerFormatException
-                    || problem instanceof PlaceholderException
-                    || problem instanceof Offer.RefusedException
-                    || problem instanceof CommandLine.TypeConversionException) {
-                refuse(failing, String.valueOf(problem.getMessage()), sentence);
-                return ExitStatus.USAGE;
-            }
-            if (problem instanceof BrokenRuleException) {
-                complain(failing, String.valueOf(problem.getMessage()), columns);
-                return ExitStatus.VIOLATION;
-            }
-            if (problem instanceof NoSuchFileException missing) {
-                failing.getErr().println("raft: " + missing.getFile() + " does not exist");
-                return ExitStatus.USAGE;
-            }
-            // After Ctrl-C, any failure is a result of the interruption.
-            if (problem instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
-                failing.getErr().println("raft: interrupted");
-                return ExitStatus.FAILURE;
-            }
-            complain(
-                    failing,
-                    problem.getCause() instanceof OutOfMemoryError full
-                            ? Crashes.sentence(full)
-                            : problem.getMessage() == null
-                                    ? problem.toString()
-                                    : problem.getMessage(),
-                    sentence);
-            if (System.getenv("RAFT_DEBUG") != null) {
-                problem.printStackTrace(failing.getErr());
-            }
-            return ExitStatus.FAILURE;
-        });
+        commandLine.setExecutionExceptionHandler((problem, failing, _) ->
+                withEarlierFindings(failing, report(problem, failing, columns, sentence)));
         return commandLine;
+    }
+
+    /** Prints why a command has failed, and returns the status of that failure. */
+    private static int report(
+            Exception problem, CommandLine failing, IntSupplier columns, IntSupplier sentence) {
+        // Some commands convert an argument themselves, so conversion errors also
+        // arrive here.
+        if (problem instanceof UsageException
+                || problem instanceof NewerFormatException
+                || problem instanceof PlaceholderException
+                || problem instanceof Offer.RefusedException
+                || problem instanceof CommandLine.TypeConversionException) {
+            refuse(failing, String.valueOf(problem.getMessage()), sentence);
+            return ExitStatus.USAGE;
+        }
+        if (problem instanceof BrokenRuleException) {
+            complain(failing, String.valueOf(problem.getMessage()), columns);
+            return ExitStatus.of(Outcome.VIOLATION);
+        }
+        if (problem instanceof NoSuchFileException missing) {
+            failing.getErr().println("raft: " + missing.getFile() + " does not exist");
+            return ExitStatus.USAGE;
+        }
+        // After Ctrl-C, any failure is a result of the interruption.
+        if (problem instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
+            failing.getErr().println("raft: interrupted");
+            return ExitStatus.FAILURE;
+        }
+        complain(
+                failing,
+                problem.getCause() instanceof OutOfMemoryError full
+                        ? Crashes.sentence(full)
+                        : problem.getMessage() == null ? problem.toString() : problem.getMessage(),
+                sentence);
+        if (System.getenv("RAFT_DEBUG") != null) {
+            problem.printStackTrace(failing.getErr());
+        }
+        return ExitStatus.FAILURE;
+    }
+
+    /**
+     * Returns the status of a command that has failed. A violation that it had seen before still
+     * stands.
+     */
+    private static int withEarlierFindings(CommandLine failing, int status) {
+        if (!(failing.getCommand() instanceof HasVerdict command)) {
+            return status;
+        }
+        CommandRecord record = command.record();
+        record.addStatus(status);
+        if (record.outcome() == Outcome.VIOLATION) {
+            record.reasons().stream()
+                    .limit(1)
+                    .forEach(reason ->
+                            failing.getErr().println("VIOLATION, before that error: " + reason));
+            CommandLine.Model.OptionSpec form = failing.getCommandSpec().findOption("--output");
+            if (form != null && OutputForm.JSON.equals(form.<Object>getValue())) {
+                failing.getOut()
+                        .println(
+                                JsonMapper.shared()
+                                        .writeValueAsString(
+                                                Map.of(
+                                                        "verdict",
+                                                        Outcome.VIOLATION.label(),
+                                                        "reasons",
+                                                        record.reasons())));
+            }
+        }
+        return record.exitStatus();
     }
 
     /** Passes the session to mixins, which the factory does not create. */

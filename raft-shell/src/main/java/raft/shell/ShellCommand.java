@@ -9,7 +9,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import raft.harness.judge.CommandRecord;
 import raft.harness.support.os.UserHome;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
@@ -45,7 +47,7 @@ import java.util.stream.Stream;
             "  ./raft shell -f my-script.raft --echo",
             "  ./raft shell --output json < my-script.raft"
         })
-final class ShellCommand extends Verb {
+final class ShellCommand extends Verb implements HasVerdict {
     @Option(
             names = "-c",
             paramLabel = "COMMANDS",
@@ -66,6 +68,11 @@ final class ShellCommand extends Verb {
             paramLabel = "DIR",
             description = "where commands save and look for runs (default: histories)")
     @Nullable Path store;
+
+    @Override
+    public CommandRecord record() {
+        return session().record();
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -159,9 +166,12 @@ final class ShellCommand extends Verb {
         return given != null ? Path.of(given) : UserHome.folder().resolve(".raft_history");
     }
 
-    /** Stops the cluster. Its verdict does not change the exit status. */
-    private int leave(int status) {
+    /** Stops the cluster. The status covers the commands, and the verdict of each cluster. */
+    private int leave(int ofCommands) {
+        CommandRecord record = record();
+        record.addStatus(ofCommands);
         session().close();
-        return status;
+        record.end();
+        return record.exitStatus();
     }
 }

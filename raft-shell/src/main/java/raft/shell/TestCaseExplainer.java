@@ -176,7 +176,7 @@ final class TestCaseExplainer {
         if (played.result.failed()) {
             printCommand("To repeat: ", failure);
         }
-        return played.result.judgment().outcome().exitStatus();
+        return ExitStatus.of(played.result.judgment().outcome());
     }
 
     private void printRun(Played played) {
@@ -239,7 +239,7 @@ final class TestCaseExplainer {
             object.put("digest", original.digest());
         }
         histories.out().println(histories.toJson(object));
-        return verdict.exitStatus();
+        return ExitStatus.of(verdict);
     }
 
     private void say(String sentence) {

@@ -99,6 +99,9 @@ public final class TourCommand extends Verb {
                                 List.of(withJson ? line + " --output json" : line),
                                 false,
                                 !isJson());
+                if (!isComment && !line.isBlank()) {
+                    session.markAsLesson();
+                }
                 // A tour may show a violation, which gives status 1.
                 if (status != 0 && status != 1) {
                     return status;

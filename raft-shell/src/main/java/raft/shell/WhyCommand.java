@@ -164,7 +164,7 @@ public final class WhyCommand implements Callable<Integer> {
                                             "repeat",
                                             RepeatCommand.of(file))));
         }
-        return outcome.exitStatus();
+        return ExitStatus.of(outcome);
     }
 
     private int explainSearch(CampaignFolder search) throws IOException, InterruptedException {
@@ -255,10 +255,10 @@ public final class WhyCommand implements Callable<Integer> {
                     return explain(file.toString());
                 }
                 validCount += outcome == Outcome.VALID ? 1 : 0;
-                status = ExitStatus.worse(status, outcome.exitStatus());
+                status = ExitStatus.ofBoth(status, ExitStatus.of(outcome));
             } catch (UsageException e) {
                 histories.err().println("raft: " + e.getMessage());
-                status = ExitStatus.worse(status, ExitStatus.USAGE);
+                status = ExitStatus.ofBoth(status, ExitStatus.USAGE);
             }
         }
         output().nothing(
@@ -342,7 +342,7 @@ public final class WhyCommand implements Callable<Integer> {
 
                 output().printRepeat(files);
             }
-            return Outcome.VIOLATION.exitStatus();
+            return ExitStatus.VIOLATION;
         }
     }
 

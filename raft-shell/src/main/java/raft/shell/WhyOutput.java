@@ -6,7 +6,6 @@ import raft.harness.explain.report.Counterexample;
 import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.explain.report.RepeatCommand;
-import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.explain.why.DetectedFailure;
@@ -15,6 +14,7 @@ import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.virtual.sim.ScenarioFile;
 import raft.harness.virtual.sim.Showed;
+import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
 import raft.shell.view.ExplanationView;
@@ -66,18 +66,12 @@ final class WhyOutput {
             NodeStartupOutput.of(files.folder()).lines(reasons).forEach(histories.out()::println);
             printRepeat(files);
         }
-        return verdict.exitStatus();
+        return ExitStatus.of(verdict);
     }
 
     int nothing(HistoryCheck.Result checked) {
         Verdict verdict = checked.verdict();
-        if (checked.isIncomplete()) {
-            return nothing(
-                    Outcome.VALID,
-                    Results.NO_ANOMALY_FOUND,
-                    checked.remarks(),
-                    Map.of("incomplete", true));
-        }
+
         return verdict instanceof Verdict.Unknown unknown
                 ? nothing(checked.outcome(), unknown.reason(), checked.remarks())
                 : nothing(
@@ -95,20 +89,14 @@ final class WhyOutput {
     }
 
     int nothing(Outcome outcome, String words, List<String> remarks) {
-        return nothing(outcome, words, remarks, Map.of());
-    }
 
-    private int nothing(
-            Outcome outcome, String words, List<String> remarks, Map<String, Object> moreFields) {
         if (histories.json()) {
-            Map<String, Object> object = new LinkedHashMap<>(moreFields);
-            object.putAll(Map.of("verdict", outcome.label(), "reason", words, "remarks", remarks));
-            printJson(object);
+            printJson(Map.of("verdict", outcome.label(), "reason", words, "remarks", remarks));
         } else {
             histories.out().println(words);
             remarks.forEach(this::say);
         }
-        return outcome.exitStatus();
+        return ExitStatus.of(outcome);
     }
 
     void printExplanation(DiagnosedRun diagnosedRun, SavedRun files, String promise)

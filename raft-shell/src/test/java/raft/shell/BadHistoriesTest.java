@@ -246,9 +246,13 @@ final class BadHistoriesTest {
             assertThat(export.status()).isEqualTo(255);
             assertThat(export.err()).contains("No space left", "--file");
             assertThat(out).doesNotExist();
+            // The violation was seen before the error, so it stands.
+            Commands.Ended imported = commands.run("history", "import", BAD.toString());
+            isSaidInWords("on a full disk", imported);
+            assertThat(imported.status()).isEqualTo(1);
+            assertThat(imported.err()).contains("No space left", "VIOLATION, before that error");
             for (Commands.Ended full :
                     List.of(
-                            commands.run("history", "import", BAD.toString()),
                             commands.run("test", "--cluster", "sim", "--time-limit", "2s"),
                             commands.run("nightly", "--cluster", "sim", "--budget", "1s"))) {
                 isSaidInWords("on a full disk", full);

@@ -56,7 +56,7 @@ final class FindingLifeTest extends ThreadsProject {
 
         edit(CRASHES, LOADS);
         assertThat(run(0, "replay raft-findings")).contains("FIXED", "findings keep");
-        assertThat(run(0, "replay copy.json --budget 1ms")).contains("on 0 of 1 occasion now");
+        assertThat(run(2, "replay copy.json --budget 1ms")).contains("on 0 of 1 occasion now");
         OneNodeProject.replace(plan, "\"faults\" : 0", "\"faults\" : 7");
         assertThat(run(255, "replay copy.json")).contains("does not fit the faults");
 

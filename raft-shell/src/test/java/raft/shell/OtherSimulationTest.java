@@ -54,7 +54,9 @@ final class OtherSimulationTest {
         Commands.Ended replay = run("replay 1 --time-limit 1s");
 
         assertThat(replay.status()).isZero();
-        assertThat(replay.out()).contains("NOT SHOWN", "shows no fix");
+        assertThat(replay.out())
+                .contains("PASSED: this run has no violation")
+                .doesNotContain("FIXED");
     }
 
     @ParameterizedTest

@@ -62,7 +62,6 @@ final class RegisterTransactionsTest {
 
         assertThat(result.path("anomaly").path("name").asString(result.path("verdict").asString()))
                 .isEqualTo(name);
-        assertThat(result.has("incomplete")).isFalse();
     }
 
     @Test
@@ -139,17 +138,17 @@ final class RegisterTransactionsTest {
     }
 
     @Test
-    void aSearchThatItsBudgetEndsFindsNoAnomalyAndClaimsNoMore() throws IOException {
+    void aSearchThatItsBudgetEndsHasNoVerdict() throws IOException {
         String check = "check --memory 1m --model serializable " + hard();
 
         Commands.Ended ended = run(check);
-        assertThat(ended.status()).isZero();
+        assertThat(ended.status()).isEqualTo(2);
         assertThat(ended.out().lines().findFirst().orElseThrow())
-                .contains(": no anomaly found (1200 operations")
+                .contains(": unknown (1200 operations")
                 .endsWith(": not shown to be serializable");
         assertThat(ended.out()).contains("the memory budget ended");
-        assertThat(json(check).path("incomplete").asBoolean()).isTrue();
-        assertThat(json(check + " --show-order").path("incomplete").asBoolean()).isTrue();
+        assertThat(json(check).path("verdict").asString()).isEqualTo("unknown");
+        assertThat(json(check + " --show-order").path("verdict").asString()).isEqualTo("unknown");
     }
 
     @Test
@@ -159,20 +158,19 @@ final class RegisterTransactionsTest {
 
         JsonNode saved = json("history import --timeout 5s --model serializable " + hard() + store);
 
-        assertThat(saved.path("incomplete").asBoolean()).isTrue();
-        assertThat(json("why latest --timeout 5s" + store).path("incomplete").asBoolean()).isTrue();
-        assertThat(run("history list" + store).out())
-                .contains("incomplete")
-                .doesNotContain("valid");
-        assertThat(json("history list" + store).path("incomplete").asBoolean()).isTrue();
+        assertThat(saved.path("verdict").asString()).isEqualTo("unknown");
+        assertThat(json("why latest --timeout 5s" + store).path("verdict").asString())
+                .isEqualTo("unknown");
+        assertThat(run("history list" + store).out()).contains("unknown").doesNotContain("valid");
+        assertThat(json("history list" + store).path("verdict").asString()).isEqualTo("unknown");
         Path report = folder.resolve("report.html");
         assertThat(run("history open latest --no-browser --file " + report + store).status())
                 .isZero();
         assertThat(report)
                 .content()
-                .contains("Check incomplete")
+                .contains("verdict unknown")
                 .doesNotContain("class=\"verdict valid");
         assertThat(RunsPage.html(new RunList(folder.resolve("runs")).read(), false))
-                .contains("check incomplete <b>1</b>", "? 0/1");
+                .contains("unknown <b>1</b>", "? 0/1");
     }
 }

@@ -45,8 +45,10 @@ final class RegressionScenarioTest {
     void theCorrectedProgramPassesButOnePassIsNoFix() throws IOException {
         correct();
 
-        run("replay", scenario.toString(), "--store", folder.toString(), "--budget", "1ms");
+        int status =
+                run("replay", scenario.toString(), "--store", folder.toString(), "--budget", "1ms");
 
+        assertThat(status).isEqualTo(2);
         assertThat(out.toString()).contains("NOT SHOWN: the program has changed, but 1 occasion");
         assertThat(new SavedRun(folder.resolve("latest")).results().verdict()).isEqualTo("valid");
     }

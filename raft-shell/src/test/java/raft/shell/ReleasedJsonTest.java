@@ -29,10 +29,13 @@ final class ReleasedJsonTest {
     void noOtherFieldIsGoneOrHasAnotherType() throws IOException {
         // The changelog lists these.
         assertThat(breaks(Releases.LATEST))
-                .hasSize(4)
+                .hasSize(7)
                 .allMatch(one ->
                         one.matches(
-                                "\\./raft replay .*: \\$\\.(search|findings|seeds|count) is gone"));
+                                        "\\./raft replay .*: \\$\\.(search|findings|seeds|count) is"
+                                                + " gone")
+                                || one.matches(
+                                        "\\./raft history list .*: \\$\\.incomplete is gone"));
     }
 
     private List<String> breaks(Path release) throws IOException {

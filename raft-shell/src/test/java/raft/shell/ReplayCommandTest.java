@@ -53,7 +53,7 @@ final class ReplayCommandTest extends OneNodeProject {
     void aFixIsNotShownUntilEnoughRunsHavePassed() throws IOException {
         fix();
 
-        JsonNode brief = replay("not-shown", 0, "--budget", "1ms");
+        JsonNode brief = replay("not-shown", 2, "--budget", "1ms");
         assertThat(brief.get("passes").asInt()).isLessThan(brief.get("passesNeeded").asInt());
 
         JsonNode whole = replay("fixed", 0);

@@ -118,10 +118,10 @@ final class ReplayElsewhereTest extends ThreadsProject {
         Path first = moveToCopy();
         edit("int(os.environ.get('CONFIRMATIONS', 0))", "self.majority");
 
-        assertThat(run(0, "replay download --budget 1s"))
+        assertThat(run(2, "replay download --budget 1s"))
                 .contains("NOT SHOWN: node.py has changed", "The first different message")
                 .doesNotContain("outside your project");
-        assertThat(run(0, "replay --budget 1s"))
+        assertThat(run(2, "replay --budget 1s"))
                 .as("the latest run stands for the finding")
                 .contains("looking for a stale read");
 

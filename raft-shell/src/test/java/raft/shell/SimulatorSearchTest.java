@@ -61,7 +61,7 @@ final class SimulatorSearchTest {
                 new Commands(root.resolve("merged")).run("search", "--merge", shards.toString());
 
         assertThat(merged.out())
-                .contains("NOT ENOUGH EVIDENCE: no cas or write succeeded in any run")
+                .contains("NOT ENOUGH: no cas or write succeeded in any run")
                 .containsOnlyOnce("docs/troubleshooting.md");
         assertThat(merged.status()).isEqualTo(2);
     }
@@ -124,7 +124,7 @@ final class SimulatorSearchTest {
     }
 
     @Test
-    void interruptedSearchEndsAsIfItWereComplete() throws Exception {
+    void interruptedSearchSavesItsResultsButIsNotValid() throws Exception {
         Path out = root.resolve("out.txt");
         // Reset the handling of SIGINT. If this test runs as a background job of a shell, the
         // search would otherwise ignore the signal.
@@ -150,8 +150,11 @@ final class SimulatorSearchTest {
                 Thread.sleep(50);
             }
             new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
-            assertThat(process.waitFor()).as(Files.readString(out)).isZero();
-            assertThat(out).content().containsPattern("no violation in [0-9]+ runs\nSaved in ");
+            assertThat(process.waitFor()).as(Files.readString(out)).isEqualTo(2);
+            assertThat(out)
+                    .content()
+                    .contains("the search was interrupted")
+                    .containsPattern("no violation in [0-9]+ runs\nSaved in ");
         } finally {
             process.destroyForcibly();
         }

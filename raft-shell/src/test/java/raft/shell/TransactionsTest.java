@@ -282,7 +282,7 @@ final class TransactionsTest {
                                                 + " "
                                                 + program)
                                 .out())
-                .contains("NOT ENOUGH EVIDENCE: no append succeeded in any run");
+                .contains("NOT ENOUGH: no append succeeded in any run");
     }
 
     @Test

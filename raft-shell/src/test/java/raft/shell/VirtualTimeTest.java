@@ -74,7 +74,7 @@ final class VirtualTimeTest extends ThreadsProject {
         edit(nothing, sync);
         // The content of a file counts, and not its time.
         Files.setLastModifiedTime(project.resolve("node.py"), FileTime.fromMillis(0));
-        assertThat(run(0, "replay --budget 1s", found.toString()))
+        assertThat(run(2, "replay --budget 1s", found.toString()))
                 .contains("not the original run", "node.py has changed");
     }
 

@@ -24,9 +24,7 @@ import java.util.List;
  *
  * <p>With a model of {@link Isolation}, the operations are transactions, and {@link
  * raft.checker.txn.TransactionChecker} decides. On registers, it searches for an order of the
- * writes. If the budget ends first, the verdict is valid, and only {@link
- * StreamChecker.Result#isIncomplete} tells that no order was found. A model of {@link Invariant}
- * has a check of its own, which finds no linearization.
+ * writes. A model of {@link Invariant} has a check of its own, which finds no linearization.
  */
 public final class Checker {
     private Checker() {}

@@ -97,8 +97,6 @@ public final class StreamChecker {
      * @param model the model's name
      * @param remarks sentences that qualify a valid verdict
      * @param lacksEvidence whether the verdict is unknown because the history has nothing to judge
-     * @param isIncomplete whether a valid verdict only says that no anomaly was found: the budget
-     *     ended in the search for an order of the writes to registers
      * @param order see {@link #linearize}; otherwise empty
      */
     public record Result(
@@ -106,22 +104,17 @@ public final class StreamChecker {
             String model,
             List<String> remarks,
             boolean lacksEvidence,
-            boolean isIncomplete,
             List<HistoryEvent> order) {
         public Result(Verdict verdict, String model, List<String> remarks, boolean lacksEvidence) {
-            this(verdict, model, remarks, lacksEvidence, false, List.of());
+            this(verdict, model, remarks, lacksEvidence, List.of());
         }
 
         static Result of(Verdict verdict, String model) {
             return new Result(verdict, model, List.of(), false);
         }
 
-        Result incomplete() {
-            return new Result(verdict, model, remarks, lacksEvidence, true, order);
-        }
-
         Result withOrder(List<HistoryEvent> found) {
-            return new Result(verdict, model, remarks, lacksEvidence, isIncomplete, found);
+            return new Result(verdict, model, remarks, lacksEvidence, found);
         }
     }
 

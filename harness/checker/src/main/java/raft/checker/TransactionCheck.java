@@ -58,7 +58,9 @@ final class TransactionCheck {
             if (soFar == null) {
                 return unknown("while looking for anomalies");
             }
-            return soFar.anomaly() == null ? incomplete() : decided(soFar);
+            return soFar.anomaly() == null
+                    ? unknown("in the search for an order of the writes")
+                    : decided(soFar);
         }
     }
 
@@ -75,14 +77,6 @@ final class TransactionCheck {
                                         Objects.requireNonNullElse(
                                                 answer(party), party.invocation()))
                                 .toList());
-    }
-
-    private StreamChecker.Result incomplete() {
-        String remark =
-                "The check is incomplete: %s, so an anomaly may still exist."
-                        .formatted(meter.ended("in the search for an order of the writes"));
-        return valid(Stream.concat(Stream.of(remark), checker.remarks().stream()).toList())
-                .incomplete();
     }
 
     private StreamChecker.Result valid(List<String> remarks) {

@@ -72,6 +72,13 @@ public interface Cluster extends AutoCloseable {
         return "";
     }
 
+    /**
+     * Returns whether the {@link #report} has a hindrance by now. It is cheap enough to ask often.
+     */
+    default boolean isHindered() {
+        return !whyLost().isEmpty();
+    }
+
     /** Returns the coverage goals that neither messages nor the record of the faults show. */
     default GoalCounts innerGoals() {
         return new GoalCounts();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * @param failedRestarts the nodes that end whenever they are started again
  * @param refusing the members that are down for good, because they refuse to run with damaged files
  * @param hindrances a sentence for each node that met a limit which the lab set and no fault asked
- *     for. The run then accuses nobody
+ *     for. The run then ends
  * @param warnings what the user should know about the lab's treatment of the nodes
  */
 public record ClusterReport(

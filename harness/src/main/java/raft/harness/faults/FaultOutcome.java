@@ -7,8 +7,14 @@ import java.util.stream.Stream;
  * Whether injecting or healing a fault really worked, and the evidence for it.
  *
  * @param evidence observations, each a complete statement
+ * @param wasIgnored whether the store has kept confirming a change of members, without any effect
  */
-public record FaultOutcome(Status status, List<String> evidence) {
+public record FaultOutcome(Status status, List<String> evidence, boolean wasIgnored) {
+
+    public FaultOutcome(Status status, List<String> evidence) {
+        this(status, evidence, false);
+    }
+
     public FaultOutcome {
         evidence = List.copyOf(evidence);
     }

@@ -123,6 +123,9 @@ public record FindingSignature(
         if (rule.equals(Rules.SIMULATOR.name())) {
             return "a failure of the simulator";
         }
+        if (rule.equals(Rules.CHANGES_TAKE_EFFECT.name())) {
+            return "a change of members without effect";
+        }
         if (diagnosis != null) {
             return diagnosis.name;
         }

@@ -4,6 +4,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.TxnStep;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 
 import java.util.ArrayList;
@@ -23,6 +24,13 @@ import java.util.stream.Stream;
 public record Gate(String name, boolean passed, String words) {
     /** Name of the gate that tells which planned faults never started. */
     public static final String FAULTS_STARTED = "faults-started";
+
+    /** A run fails it if its cluster has stalled in a way that a busy machine could explain. */
+    public static final Gate DOUBTFUL_STALL =
+            new Gate(
+                    "stall-certain",
+                    false,
+                    "the cluster has stalled, but this machine may have been too busy for it");
 
     /** Below this share of the requested rate, the run no longer tests what was requested. */
     private static final double RATE_SHARE_MIN = 0.5;
@@ -57,6 +65,18 @@ public record Gate(String name, boolean passed, String words) {
                 "the run did not start, because "
                         + String.join("; ", reasons)
                         + "; choose other --faults, or none");
+    }
+
+    /**
+     * Returns the gate of a run whose time limit has ended a fault of the user's schedule too
+     * early.
+     */
+    public static Gate cutShort(PlannedFault fault) {
+        return new Gate(
+                "fault-%d-completed".formatted(fault.id()),
+                false,
+                "the time limit ended fault %d (%s) before '%s'; raise --time-limit"
+                        .formatted(fault.id(), fault.kind().label(), fault.until()));
     }
 
     /** Returns what this gate says about the verdict. */
@@ -168,6 +188,11 @@ public record Gate(String name, boolean passed, String words) {
             gates.add(new Gate("states-compared", states.isComplete(), states.words()));
         }
         return List.copyOf(gates);
+    }
+
+    /** Returns whether a gate asks for the final reads or the final writes. */
+    public static boolean isOfFinalPhase(String name) {
+        return name.startsWith("final-");
     }
 
     private static Gate succeeded(RunRecord record, String f) {

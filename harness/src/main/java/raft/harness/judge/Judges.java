@@ -21,11 +21,11 @@ public final class Judges {
      */
     public static final Judge SEEN_LIVE = Evidence::seenLive;
 
-    /**
-     * Requires progress while no fault is active. Only for clusters whose disks the lab never
-     * damages.
-     */
+    /** Requires progress while no fault is active. */
     public static final Judge PROGRESS = run -> List.of(run.record().liveness());
+
+    /** Finds the changes of members that the store has confirmed, but not made. */
+    public static final Judge MEMBER_CHANGES = run -> new MemberChanges(run.record()).ignored();
 
     /** Compares the members' final states. */
     public static final Judge FINAL_STATES =
@@ -79,9 +79,25 @@ public final class Judges {
 
     public static Decision decide(List<Judge> judges, Evidence run) {
         List<Judgment> all = judges.stream().flatMap(judge -> judge.judge(run).stream()).toList();
-        // The user has not asked for a full disk, nor for the crash and the restart that follow.
-        boolean hindered = all.stream().anyMatch(one -> one.rule().equals(Rules.ROOM));
-        return new Decision(hindered ? all.stream().map(Judgment::excused).toList() : all);
+        boolean isHindered = all.stream().anyMatch(one -> one.rule().equals(Rules.ROOM));
+        return new Decision(
+                all.stream()
+                        .map(one ->
+                                isHindered && mayFollowFromLimit(one, run.record())
+                                        ? one.excused()
+                                        : one)
+                        .toList());
+    }
+
+    /**
+     * A full disk or a lost engine can end or stop a node, and the user has not asked for that. It
+     * excuses no wrong answer and no broken invariant, because the run ends before such a node
+     * starts again.
+     */
+    private static boolean mayFollowFromLimit(Judgment judgment, RunRecord record) {
+        return FindingKind.of(judgment.rule(), null) == FindingKind.CRASH
+                ? !record.failedBeforeLimit.contains(judgment.node())
+                : judgment.rule().isLiveness() || judgment.rule().equals(Rules.AVAILABILITY);
     }
 
     /** Returns the judge that checks whether the history fits a model. */

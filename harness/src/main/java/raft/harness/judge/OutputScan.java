@@ -14,8 +14,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ public final class OutputScan implements OutputWatch.Reader {
 
     private final List<Pattern> failures;
     private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
+    private final Set<String> offenders = new ConcurrentSkipListSet<>();
 
     /**
      * @param failures regular expressions for lines that count as violations
@@ -53,7 +56,12 @@ public final class OutputScan implements OutputWatch.Reader {
         return node::see;
     }
 
-    boolean hasPatterns() {
+    /** Returns the nodes that have printed a forbidden line so far. */
+    public Set<String> offenders() {
+        return Set.copyOf(offenders);
+    }
+
+    public boolean hasPatterns() {
         return !failures.isEmpty();
     }
 
@@ -87,6 +95,7 @@ public final class OutputScan implements OutputWatch.Reader {
             String line = printed.stripTrailing();
             if (matching.size() < LINES_MAX && isForbidden(line)) {
                 matching.put(offset, Traces.cut(line));
+                offenders.add(name);
                 output.keep(offset, LINE_BYTES);
             }
             parser.see(line, offset);

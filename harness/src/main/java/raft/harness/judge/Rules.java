@@ -255,6 +255,12 @@ public final class Rules {
 
     // ---- Progress ----
 
+    public static final Rule CHANGES_TAKE_EFFECT =
+            liveness(
+                    "changes of members",
+                    "On a healthy cluster, a change of members that the store confirms must take"
+                            + " effect.");
+
     public static final Rule LIVENESS =
             liveness(
                     "liveness",
@@ -341,6 +347,7 @@ public final class Rules {
                         LOG_LINE,
                         AVAILABILITY,
                         MAX_OUTAGE,
+                        CHANGES_TAKE_EFFECT,
                         LIVENESS,
                         SIMULATOR)
                 .contains(rule);

@@ -175,6 +175,15 @@ public final class RunRecord {
     /** When a paced run noticed that a node had ended by itself; otherwise -1. */
     public long crashNanos = -1;
 
+    /**
+     * The nodes that had crashed or printed a forbidden line while no node had met a limit of the
+     * lab.
+     */
+    public final Set<String> failedBeforeLimit = new TreeSet<>();
+
+    /** The faults that the time limit has ended while they waited for a number of writes. */
+    public List<PlannedFault> cutShort = List.of();
+
     /** The minority that was cut off while the cluster was stuck; empty if there was no fault. */
     public List<String> stuckWithout = List.of();
 
@@ -388,6 +397,10 @@ public final class RunRecord {
     /** Returns whether any write had succeeded by the given time. */
     public boolean hadDataAt(long nanos) {
         return firstWriteNanos <= nanos;
+    }
+
+    boolean hasWrittenAfter(long nanos) {
+        return lastWriteNanos > nanos;
     }
 
     /** Records the planned faults that never started. */

@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param selfTest whether it began with the test of the client
  * @param faultLengthMillis null for the usual pace
  * @param availability the share of the requests that must be served, or null
+ * @param playsOn true if it came to its end although it had a wrong answer; otherwise null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SavedTestSettings(
@@ -27,7 +28,8 @@ public record SavedTestSettings(
         long timeoutMillis,
         long timeMillis,
         @Nullable Long faultLengthMillis,
-        @Nullable Double availability) {
+        @Nullable Double availability,
+        @Nullable Boolean playsOn) {
 
     /** Returns its settings, without faults. What an old file lacks is left to the lab. */
     public RequestedSettings asked() {

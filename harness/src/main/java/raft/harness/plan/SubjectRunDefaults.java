@@ -53,6 +53,12 @@ public record SubjectRunDefaults(
          * several.
          */
         TAKES_ANY_PLAN,
+        /**
+         * No client of the user stands between the lab and the nodes, so it is their fault if they
+         * never take a write.
+         */
+        OWES_FIRST_WRITE,
+
         /** Every uncaught exception is a crash, because the node needs all its threads. */
         NEEDS_ALL_THREADS,
         /**
@@ -73,6 +79,9 @@ public record SubjectRunDefaults(
         HAS_RELAY,
         /** The nodes run under the scheduler, so nothing in the run may depend on the true time. */
         IS_SCHEDULED,
+        /** The nodes run in the simulator. */
+        RUNS_IN_MEMORY,
+
         /** The nodes print what their Raft delivers; see {@link DeliveryRules}. */
         REPORTS_DELIVERIES,
         /**
@@ -88,7 +97,11 @@ public record SubjectRunDefaults(
     public static final SubjectRunDefaults SIMULATED =
             new SubjectRunDefaults(
                     Load.USUAL,
-                    Set.of(Trait.CHECKS_LOAD, Trait.NEEDS_ALL_THREADS, Trait.REPORTS_CHANGES),
+                    Set.of(
+                            Trait.CHECKS_LOAD,
+                            Trait.NEEDS_ALL_THREADS,
+                            Trait.REPORTS_CHANGES,
+                            Trait.RUNS_IN_MEMORY),
                     List.of(Judges.ACKNOWLEDGED, Judges.NODE_LOGS));
 
     /**
@@ -108,15 +121,16 @@ public record SubjectRunDefaults(
                             Trait.RETRIES_FAULTS),
                     List.of(Judges.NODE_LOGS));
 
-    /**
-     * For the user's programs in virtual time. The lab never damages their disks, so a stuck
-     * cluster is a violation.
-     */
+    /** For the user's programs in virtual time. */
     public static final SubjectRunDefaults PROGRAM =
             new SubjectRunDefaults(
                     Load.USUAL.with("register:repeat=on"),
-                    Set.of(Trait.ADDS_RECIPES, Trait.TAKES_ANY_PLAN),
-                    List.of(Judges.PROGRESS));
+                    Set.of(
+                            Trait.ADDS_RECIPES,
+                            Trait.TAKES_ANY_PLAN,
+                            Trait.OWES_FIRST_WRITE,
+                            Trait.RUNS_IN_MEMORY),
+                    List.of());
 
     /**
      * For the user's programs in real time, where a storm finds the most.
@@ -133,6 +147,7 @@ public record SubjectRunDefaults(
                             Duration.ofSeconds(1),
                             PROGRAM.traits,
                             PROGRAM.judges)
+                    .with(Trait.RUNS_IN_MEMORY, false)
                     .with(Trait.ENDS_AT_VIOLATION, true);
 
     public SubjectRunDefaults {

@@ -414,6 +414,14 @@ final class ActiveFaults {
         return inForce.values().stream().map(fault -> fault.planned);
     }
 
+    /** Returns the active faults that still wait for a number of writes. */
+    List<PlannedFault> awaitingWrites() {
+        return inForce.values().stream()
+                .filter(fault -> fault.until.countsWrites())
+                .map(fault -> fault.planned)
+                .toList();
+    }
+
     /** Returns what the active faults wait for. */
     Stream<Wait> waits() {
         return inForce.values().stream().map(fault -> fault.until);

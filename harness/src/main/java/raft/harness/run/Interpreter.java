@@ -295,6 +295,7 @@ public final class Interpreter {
      */
     private void endFaults() throws InterruptedException {
         schedule.end();
+        run.record.cutShort = faults.awaitingWrites();
         heal(fault -> fault.kind().family() != FaultKind.Family.MEMBERSHIP);
         faults.reopenUnprovenHeals();
         heal(fault -> !ActiveFaults.isOpenRemoval(fault));

@@ -16,8 +16,6 @@ import java.util.Map;
  * @param played the run, with the faults that were added to its plan
  * @param hasBegun whether its clients and faults were started
  * @param foundLive a violation that the live check has found
- * @param mustProgress whether a stall is a violation, because the nodes are a Raft or a search has
- *     chosen the plan
  * @param messages see {@link Results#messages}
  * @param situations see {@link Results#situations}
  */
@@ -26,7 +24,7 @@ record RecordedRun(
         Evidence evidence,
         boolean hasBegun,
         Verdict.@Nullable Violation foundLive,
-        boolean mustProgress,
+        StallCheck stallCheck,
         Overheard.@Nullable Reading messages,
         Map<String, Long> situations,
         List<String> warnings,

@@ -11,6 +11,7 @@ import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
+import raft.harness.judge.MemberChanges;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.StaleReads;
 import raft.harness.plan.RequestedSettings;
@@ -55,9 +56,10 @@ public record RunJudge(Profile profile, Budget budget) {
         }
         judges.addAll(ofAnswers(run.foundLive()));
         judges.addAll(policy.judges());
-        if (run.mustProgress() && !judges.contains(Judges.PROGRESS)) {
+        if (run.stallCheck().demandsProgress()) {
             judges.add(Judges.PROGRESS);
         }
+        judges.add(Judges.MEMBER_CHANGES);
         Duration maxOutage = played.settings().asked().maxOutage();
         if (maxOutage != null) {
             judges.add(
@@ -101,11 +103,21 @@ public record RunJudge(Profile profile, Budget budget) {
         List<Gate> gates =
                 new ArrayList<>(gatesOfRecord(run.evidence().record(), run.played(), policy));
 
+        if (run.stallCheck().isInDoubt() && !run.played().waives(Promise.PROGRESS)) {
+            gates.add(Gate.DOUBTFUL_STALL);
+        }
         RequestedSettings requestedSettings = run.played().settings().asked();
         FindingSignature finding = requestedSettings.faults().finding();
         if (finding != null) {
             Stream.ofNullable(finding.failedGate(run.messages(), requestedSettings.waived()))
                     .forEach(gates::add);
+        }
+        // A storm outlasts any time limit, and a saved finding has shown within this one.
+        if (finding == null
+                && !run.played().drawsPlan()
+                && !run.played().plan().isStorm()
+                && !policy.has(Trait.OWNS_PLAN)) {
+            run.evidence().record().cutShort.stream().map(Gate::cutShort).forEach(gates::add);
         }
         return List.copyOf(gates);
     }
@@ -118,7 +130,10 @@ public record RunJudge(Profile profile, Budget budget) {
         }
         // So is a plan of a search.
         if (run.hasSearchPlan()) {
-            return Gate.judge(record, List.of(), true, run.choice(), 0, false, 1);
+            return Stream.concat(
+                            Gate.judge(record, List.of(), true, run.choice(), 0, false, 1).stream(),
+                            new MemberChanges(record).gates().stream())
+                    .toList();
         }
         // A rate that the lab chose cannot be missed.
         boolean isRateNamed = run.settings().asked().clients().rate() != null;

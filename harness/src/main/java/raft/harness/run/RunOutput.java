@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Hands the nodes' output to its judges while a run goes on. Open it before the nodes start, and
@@ -72,6 +73,14 @@ public final class RunOutput implements AutoCloseable {
             hasSeenViolation = true;
             watch.keepPresent();
         }
+    }
+
+    /** See {@link OutputScan#offenders}. */
+    Set<String> offenders() throws IOException {
+        if (scan.hasPatterns()) {
+            watch.catchUp();
+        }
+        return scan.offenders();
     }
 
     NodeLogTail newTail() {

@@ -17,7 +17,6 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.Evidence;
-import raft.harness.judge.ExcusedNodes;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.MajorityOutage;
 import raft.harness.judge.NodeLogs;
@@ -41,6 +40,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -67,7 +68,7 @@ final class RunRecorder {
     /** Null unless a search steers the run. */
     private @Nullable EpisodeSequence episodes;
 
-    private boolean mustProgress;
+    private StallCheck stallCheck = StallCheck.NONE;
     private boolean hasEndedEarly;
     private double secondsToFirstOperation = -1;
     private List<Exit> exits = List.of();
@@ -104,8 +105,7 @@ final class RunRecorder {
         if (!run.canBegin()) {
             return;
         }
-        mustProgress =
-                run.hasSearchPlan() || (run.plan().isPaced() && cluster.messages().hearsRaft());
+
         Steering steering = context.control().steering();
         if (steering != null) {
             steering.begin(cluster, run.settings().load());
@@ -151,7 +151,7 @@ final class RunRecorder {
                         run.plan(),
                         options(),
                         history,
-                        observer(nodes),
+                        observer(cluster, nodes),
                         context::tell,
                         () -> isOver(cluster, nodes),
                         episodes);
@@ -193,13 +193,14 @@ final class RunRecorder {
                 hasRegisters && (run.waives(Promise.FRESH_READS) || run.plan().isPaced()));
     }
 
-    private Interpreter.Observer observer(Witness nodes) {
+    private Interpreter.Observer observer(Cluster cluster, Witness nodes) {
         NodeLogTail logs = output.newTail();
         return new Interpreter.Observer() {
             @Override
             public void observed(long timeNanos, List<NodeStatus> statuses) throws IOException {
                 nodes.observed(record, timeNanos, statuses);
                 var _ = output.lookAtDeliveries();
+                lookForLimit(cluster);
             }
 
             @Override
@@ -207,6 +208,20 @@ final class RunRecorder {
                 return logs.newLines();
             }
         };
+    }
+
+    /** What comes after a limit of the lab is no evidence, so the run ends there. */
+    private void lookForLimit(Cluster cluster) throws IOException {
+        Set<String> failed = new TreeSet<>(output.offenders());
+        cluster.exits().stream()
+                .filter(exit -> !exit.provoked())
+                .map(Exit::node)
+                .forEach(failed::add);
+        if (cluster.isHindered()) {
+            hasEndedEarly = true;
+        } else {
+            record.failedBeforeLimit.addAll(failed);
+        }
     }
 
     private void checkLive(HistoryEvent event) {
@@ -256,9 +271,7 @@ final class RunRecorder {
         if (run.hasSearchPlan()) {
             nodes.report().failedRestarts().stream().map(Judgment::of).forEach(judgments::add);
         }
-        mustProgress &=
-                !cluster.messages().mayRightlyStall()
-                        && ExcusedNodes.leaveMajority(record, cluster.messages().hasNonVoters());
+        stallCheck = StallCheck.of(cluster, run, context.policy(), record);
         goals.addAll(ReachedGoals.of(record, cluster));
         exits = cluster.exits();
         warnings.addAll(nodes.report().warnings());
@@ -320,7 +333,7 @@ final class RunRecorder {
                 new Evidence(history, record, judgments, logs, startMillis),
                 hasBegun,
                 liveWatch == null ? null : liveWatch.violation(),
-                mustProgress,
+                stallCheck,
                 witness == null ? null : witness.reading(),
                 goals.byLabel(),
                 List.copyOf(warnings),

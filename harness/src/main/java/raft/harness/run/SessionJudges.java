@@ -53,7 +53,8 @@ final class SessionJudges {
         if (!ended.isEmpty()) {
             // The user may have ended them from another terminal, so this is no violation.
             String words = " ended without a fault of this shell; see node.log in nodes/";
-            gates.add(new Gate("nodes-ran", false, String.join(" and ", ended) + words));
+            gates.add(
+                    new Gate(SessionResults.NODES_RAN, false, String.join(" and ", ended) + words));
         }
     }
 

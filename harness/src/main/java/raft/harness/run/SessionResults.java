@@ -33,6 +33,9 @@ public final class SessionResults {
     /** An empty file. An attached shell puts it into the folder of a cluster before it writes. */
     public static final String OTHER_WRITERS = "guest-wrote";
 
+    /** The gate that a session fails if a node has ended although no fault stopped it. */
+    public static final String NODES_RAN = "nodes-ran";
+
     private final RunFolder folder;
     private final RunParameters parameters;
     private final RunOutput output;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.earlier.OlderFindings;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.SearchSummary;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
@@ -74,7 +75,7 @@ public final class CampaignFolder {
     public static final String RECORD = "campaign.json";
 
     /**
-     * The fields of that file that say why the search proves too little, and which valid run it has
+     * The fields of that file that say why the search is not valid, and which valid run it has
      * kept.
      */
     public static final String SHORTFALL = "shortfall";
@@ -255,7 +256,8 @@ public final class CampaignFolder {
      * @throws IllegalArgumentException if the parts belong to different searches; the message is
      *     meant for the user
      */
-    public static SearchResult merge(Path root, ShardFolders parts) throws IOException {
+    public static SearchResult merge(Path root, ShardFolders parts, CommandRecord record)
+            throws IOException {
         Map<Shard, CampaignFolder> largest = new TreeMap<>();
         List<CampaignFolder> all = parts.with(RECORD).stream().map(CampaignFolder::new).toList();
         CampaignFolder first = all.getFirst();
@@ -279,6 +281,7 @@ public final class CampaignFolder {
         Set<AcceptedFinding> accepted = new LinkedHashSet<>();
         for (CampaignFolder folder : largest.values()) {
             each.add(folder.totals());
+            record.add(folder.verdict(), folder.record().path(SHORTFALL).asString(""));
             accepted.addAll(folder.accepted());
             for (Failure failure : folder.failures()) {
                 failures.add(failure);
@@ -305,6 +308,7 @@ public final class CampaignFolder {
         missing.removeAll(largest.keySet());
         SearchResult result =
                 new SearchResult(
+                        record,
                         merged,
                         parameters,
                         totals,
@@ -315,6 +319,7 @@ public final class CampaignFolder {
                         List.copyOf(accepted),
                         List.of());
         String cluster = first.record().path("cluster").asString("");
+        result.end();
         merged.ended(result, Map.of("cluster", cluster));
         return result;
     }
@@ -476,8 +481,9 @@ public final class CampaignFolder {
         if (!result.accepted().isEmpty()) {
             document.put("accepted", result.accepted());
         }
-        if (findings().read().stream().noneMatch(SavedFinding::hasRun)) {
-            result.shortfall().ifPresent(words -> document.put(SHORTFALL, words));
+        if (result.outcome() != Outcome.VALID
+                && findings().read().stream().noneMatch(SavedFinding::hasRun)) {
+            document.put(SHORTFALL, String.join("; ", result.record().reasons()));
         }
         WarmSearchResults clusters = result.clusters();
         if (clusters != null && clusters.sample() != null) {

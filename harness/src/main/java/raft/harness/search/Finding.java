@@ -47,9 +47,7 @@ public record Finding(
 
     /** Returns null if the run has no violation. */
     public static @Nullable Finding of(RunResult run) throws IOException {
-        return run.outcome() == Outcome.VIOLATION
-                ? of(run, run.results().signatures().getFirst())
-                : null;
+        return run.signatures().isEmpty() ? null : of(run, run.signatures().getFirst());
     }
 
     /**
@@ -60,8 +58,12 @@ public record Finding(
         // The reads that show a lost write often begin the next episode.
         List<List<PlannedFault>> last =
                 PlanParts.last(whole.episodes(), whole.kind() == FindingKind.LOST_WRITE ? 2 : 1);
+        long shownMillis = whole.shownMillis();
         Set<Long> begun =
-                whole.faults().stream().map(Results.FaultResult::id).collect(Collectors.toSet());
+                whole.faults().stream()
+                        .filter(fault -> fault.askedMillis() <= shownMillis)
+                        .map(Results.FaultResult::id)
+                        .collect(Collectors.toSet());
         last =
                 last.stream()
                         .map(episode ->
@@ -83,9 +85,9 @@ public record Finding(
 
     /** Returns null if the run has no violation. */
     public static @Nullable Finding withoutPreconditions(RunResult run) {
-        return run.outcome() == Outcome.VIOLATION
-                ? withoutPreconditions(run, run.results().signatures().getFirst())
-                : null;
+        return run.signatures().isEmpty()
+                ? null
+                : withoutPreconditions(run, run.signatures().getFirst());
     }
 
     private static Finding withoutPreconditions(RunResult run, FindingSignature signature) {
@@ -154,7 +156,10 @@ public record Finding(
      * members have code of their own, and so bugs of their own.
      */
     public boolean explains(Finding other) {
-        return isSame(other) && needsNoMoreThan(other);
+        // An ignored change is judged long after it was asked for, so its circumstances tell
+        // nothing.
+        return isSame(other)
+                && (needsNoMoreThan(other) || rule().equals(Rules.CHANGES_TAKE_EFFECT.name()));
     }
 
     /** Returns whether the other one has shown under all its circumstances. */
@@ -225,6 +230,9 @@ public record Finding(
 
     /** Returns whether it counts without a second try at true speed. */
     public boolean isCertain() throws IOException {
+        if (kind() == FindingKind.STALL && run.results().hasDoubtfulStall()) {
+            return false;
+        }
         if (kind().countsAtAnySpeed() || run.topSpeed() == 1) {
             return true;
         }

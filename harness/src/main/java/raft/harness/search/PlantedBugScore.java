@@ -196,7 +196,12 @@ public final class PlantedBugScore {
                         minimiseSeconds == 0
                                 ? null
                                 : Shrinker.smallest(
-                                        scenario, code, minimiseSeconds, () -> false, (_, _) -> {});
+                                        scenario,
+                                        code,
+                                        minimiseSeconds,
+                                        () -> false,
+                                        (_, _) -> {},
+                                        (_, _) -> {});
                 return line(bug, result, count, simulated, seconds, small);
             }
             long before = cpuNanos();

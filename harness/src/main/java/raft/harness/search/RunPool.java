@@ -84,6 +84,8 @@ public class RunPool implements AutoCloseable {
     private final BlockingQueue<Job> ended = new LinkedBlockingQueue<>();
     private final Set<Path> folders = new HashSet<>();
     private Background background = Background.NONE;
+    private Receiver witness = _ -> {};
+    private int abandonedCount;
 
     public RunPool(SearchListener observer) {
         this.observer = observer;
@@ -91,6 +93,16 @@ public class RunPool implements AutoCloseable {
 
     public void setBackground(Background runs) {
         background = runs;
+    }
+
+    /** Sets who gets each run that ends, before its own receiver does. */
+    public void setWitness(Receiver ofAllRuns) {
+        witness = ofAllRuns;
+    }
+
+    /** Returns how many aborted runs have not ended in time. Nobody has judged them. */
+    public int abandonedCount() {
+        return abandonedCount;
     }
 
     public boolean isRunning(Job job) {
@@ -153,6 +165,7 @@ public class RunPool implements AutoCloseable {
         RunResult result = job.result;
         if (result != null) {
             folders.add(result.folder());
+            witness.ended(result);
             job.receiver.ended(result);
         }
     }
@@ -172,7 +185,8 @@ public class RunPool implements AutoCloseable {
             aborted.retainAll(running);
         }
         if (!aborted.isEmpty()) {
-            observer.tell("a cluster did not end in time, so the result leaves it out");
+            observer.tell("a cluster did not end in time");
+            abandonedCount += aborted.size();
         }
         running.removeAll(aborted);
     }

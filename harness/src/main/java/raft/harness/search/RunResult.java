@@ -8,8 +8,11 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.faults.Promise;
+import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 
 import java.io.IOException;
@@ -97,7 +100,25 @@ public record RunResult(
 
     /** Returns whether the checker has decided the history. */
     public boolean isChecked() {
-        return Set.of("valid", "violation").contains(results.linearizability());
+        return results.hasCheckedHistory();
+    }
+
+    /** Returns whether the checker has given up, so that the history may hide a violation. */
+    public boolean lacksCheck() {
+        return results.linearizability().equals(Outcome.UNKNOWN.label());
+    }
+
+    /**
+     * Returns whether the lab's try of fast clocks may have caused its error. The next cluster then
+     * gets slower clocks.
+     */
+    public boolean mayHaveFailedByClocks() {
+        return topSpeed > 1;
+    }
+
+    /** Says why it has no verdict. */
+    public String trouble() {
+        return String.join("; ", results.reasons());
     }
 
     /** Returns whether the cluster served all requests after the last heal. */
@@ -105,7 +126,7 @@ public record RunResult(
         return outcome() != Outcome.ERROR
                 && outcome() != Outcome.UNKNOWN
                 && results.gates().stream()
-                        .filter(gate -> gate.name().startsWith("final-"))
+                        .filter(gate -> Gate.isOfFinalPhase(gate.name()))
                         .allMatch(Results.GateResult::passed);
     }
 
@@ -118,16 +139,46 @@ public record RunResult(
     /** Returns whether it would have noticed this finding; any one, if that is null. */
     public boolean wasJudged(@Nullable FindingSignature finding) {
         return isComplete()
-                && (finding == null || finding.failedGate(results.messages(), waived) == null);
+                && (finding == null
+                        || (finding.failedGate(results.messages(), waived) == null
+                                && !mayHide(finding)));
     }
 
     /**
-     * Returns whether it was aborted, and has shown nothing sure. That can look like a crash or a
-     * stall.
+     * A history gets one signature, for its worst answer. So only a stale read hides no other wrong
+     * answer.
      */
+    public boolean mayHide(@Nullable FindingSignature finding) {
+        return finding != null
+                && Rules.named(finding.rule()).isOfHistory()
+                && signatures().stream()
+                        .anyMatch(one ->
+                                Rules.named(one.rule()).isOfHistory()
+                                        && one.kind() != FindingKind.STALE_READ);
+    }
+
+    /** Returns whether it was aborted, and has shown nothing sure. */
     public boolean mayMislead() {
-        return wasAborted
-                && !(outcome() == Outcome.VIOLATION
-                        && results.signatures().getFirst().kind().countsAtAnySpeed());
+        return wasAborted && signatures().isEmpty();
+    }
+
+    /**
+     * Returns its violations, without those that its abort may have feigned: a stall, or a crash
+     * that the run had not noticed yet.
+     */
+    public List<FindingSignature> signatures() {
+        boolean hasNoticedCrash =
+                results.brokenRules().stream()
+                        .anyMatch(one ->
+                                FindingKind.of(Rules.named(one.rule()), null) == FindingKind.CRASH
+                                        && (one.millis() >= 0
+                                                || one.rule().equals(Rules.LOG_LINE.name())));
+        return results.signatures().stream()
+                .filter(one ->
+                        !wasAborted
+                                || (one.kind() == FindingKind.CRASH
+                                        ? hasNoticedCrash
+                                        : one.kind() != FindingKind.STALL))
+                .toList();
     }
 }

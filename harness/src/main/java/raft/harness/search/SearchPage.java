@@ -55,6 +55,8 @@ public final class SearchPage {
         }
         if (summary.verdict().equals(Outcome.VALID.label())) {
             body.append(gaps(folder.totals().gaps()));
+        } else if (findings.isEmpty() && !summary.why().isEmpty()) {
+            body.append(notice(summary.why()));
         }
         if (hasEnded) {
             body.append(work(summary, folder.totals()));
@@ -66,8 +68,12 @@ public final class SearchPage {
         return gaps == null
                 ? ""
                 : gaps.all("The section Coverage says what each needs.").stream()
-                        .map(gap -> "<div class=\"notice\">" + Html.text(gap) + "</div>")
+                        .map(SearchPage::notice)
                         .collect(Collectors.joining());
+    }
+
+    private static String notice(String words) {
+        return "<div class=\"notice\">" + Html.text(words) + "</div>";
     }
 
     private static String heading(int findingCount, boolean hasEnded) {

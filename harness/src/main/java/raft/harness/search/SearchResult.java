@@ -2,15 +2,16 @@ package raft.harness.search;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.shards.Shard;
+import raft.harness.search.shards.ShardFolders;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * What a search has shown, or the shards of one.
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param unusedAcceptances the accepted findings that have not shown
  */
 public record SearchResult(
+        CommandRecord record,
         CampaignFolder folder,
         CampaignFolder.Parameters parameters,
         SearchTotals totals,
@@ -36,32 +38,26 @@ public record SearchResult(
     private static final int ENOUGH_SEEDS = 2_000;
 
     public Outcome outcome() {
-        if (clusters != null) {
-            return clusters.verdict().outcome();
-        }
-        boolean isComplete =
-                totals.unknownSeeds().isEmpty()
-                        && missing.isEmpty()
-                        && neverSucceeded().isEmpty()
-                        && !lacksSituations();
-        return !failures.isEmpty()
-                ? Outcome.VIOLATION
-                : isComplete ? Outcome.VALID : Outcome.UNKNOWN;
+        return record.outcome();
     }
 
-    /**
-     * Returns why a search none of whose findings has a run proves too little for a nightly run.
-     */
-    Optional<String> shortfall() {
-        if (clusters != null) {
-            return Optional.of(clusters.verdict())
-                    .filter(SearchVerdict::isInconclusive)
-                    .map(SearchVerdict::caveat);
+    /** Completes the record with what only the sum of all runs in memory can show. */
+    public void end() {
+        if (!missing.isEmpty()) {
+            record.add(Outcome.INSUFFICIENT_EVIDENCE, ShardFolders.words(missing));
         }
-        return failures.stream()
-                .findFirst()
-                .map(one ->
-                        "seed " + one.seed() + " failed in the search, but not in its repetition");
+        if (clusters == null && !neverSucceeded().isEmpty()) {
+            record.add(
+                    Outcome.INSUFFICIENT_EVIDENCE,
+                    "no " + String.join(" or ", neverSucceeded()) + " succeeded in any run");
+        }
+        if (clusters == null && lacksSituations()) {
+            record.add(
+                    Outcome.INSUFFICIENT_EVIDENCE,
+                    "some situations never occurred, although this many seeds should reach all of"
+                            + " them");
+        }
+        record.end();
     }
 
     /**
@@ -75,7 +71,7 @@ public record SearchResult(
     }
 
     /** Returns whether a large search of our correct node has missed a rare situation. */
-    public boolean lacksSituations() {
+    private boolean lacksSituations() {
         Coverage coverage = totals.coverage();
         boolean isLarge =
                 totals.seedCount() >= ENOUGH_SEEDS

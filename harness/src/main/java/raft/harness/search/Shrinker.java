@@ -61,13 +61,15 @@ public final class Shrinker {
      * shell can follow.
      *
      * @param progress receives each smaller scenario that still fails, and its result
+     * @param others the same for each one that fails in another way
      */
     public static Scenario smallest(
             Scenario scenario,
             NodeCode code,
             int seconds,
             BooleanSupplier stopped,
-            BiConsumer<Scenario, SimRun.Result> progress) {
+            BiConsumer<Scenario, SimRun.Result> progress,
+            BiConsumer<Scenario, SimRun.Result> others) {
         SimRun.Result failure = SimRun.run(scenario, code, null);
         var oracle =
                 new ReplayOracle(
@@ -75,7 +77,8 @@ public final class Shrinker {
                         failure,
                         Deadline.after(Duration.ofSeconds(seconds)),
                         stopped,
-                        progress);
+                        progress,
+                        others);
         return new Shrinker(oracle).lessOfEverything(scenario, failure);
     }
 
@@ -84,7 +87,8 @@ public final class Shrinker {
             SimRun.Result failure,
             Deadline end,
             BooleanSupplier stopped,
-            BiConsumer<Scenario, SimRun.Result> progress)
+            BiConsumer<Scenario, SimRun.Result> progress,
+            BiConsumer<Scenario, SimRun.Result> others)
             implements Oracle {
         @Override
         public int failing(List<Scenario> candidates) {
@@ -109,6 +113,8 @@ public final class Shrinker {
                             && (failure.afterRun() || !result.afterRun());
             if (fails) {
                 progress.accept(scenario, result);
+            } else if (result.failed()) {
+                others.accept(scenario, result);
             }
             return fails;
         }

@@ -1,5 +1,6 @@
 package raft.harness.search;
 
+import raft.harness.judge.FindingSignature;
 import raft.harness.plan.NodeImplementation;
 import raft.harness.plan.Scenario;
 import raft.harness.virtual.sim.NodeCode;
@@ -10,6 +11,11 @@ import raft.harness.virtual.sim.SimRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -17,8 +23,13 @@ import java.util.function.BooleanSupplier;
  *
  * @param result the result of a run of the saved file
  * @param difference how that run differs from the one that was saved, or ""
+ * @param others the first smaller run with each other finding
  */
-public record ShrunkScenario(Scenario scenario, SimRun.Result result, String difference) {
+public record ShrunkScenario(
+        Scenario scenario,
+        SimRun.Result result,
+        String difference,
+        Map<Scenario, SimRun.Result> others) {
     /**
      * Shrinks a run. The file holds the smallest run so far, so an interruption loses nothing.
      *
@@ -35,6 +46,8 @@ public record ShrunkScenario(Scenario scenario, SimRun.Result result, String dif
             Path file)
             throws IOException, InterruptedException {
         ScenarioFile.write(file, scenario, Showed.of(failure, nodes).by(code.program()));
+        Set<FindingSignature> seen = new HashSet<>(failure.signatures());
+        Map<Scenario, SimRun.Result> others = new LinkedHashMap<>();
         var _ =
                 Shrinker.smallest(
                         scenario,
@@ -42,7 +55,12 @@ public record ShrunkScenario(Scenario scenario, SimRun.Result result, String dif
                         seconds,
                         stopped,
                         (smaller, result) ->
-                                save(file, smaller, Showed.of(result, nodes).by(code.program())));
+                                save(file, smaller, Showed.of(result, nodes).by(code.program())),
+                        (smaller, result) -> {
+                            if (seen.add(Objects.requireNonNull(result.signature()))) {
+                                others.put(smaller, result);
+                            }
+                        });
         Scenario saved = ScenarioFile.read(file);
         SimRun.Result result = SimRun.run(saved, code, null);
         String difference = SelfCheck.check(saved, code);
@@ -51,7 +69,8 @@ public record ShrunkScenario(Scenario scenario, SimRun.Result result, String dif
                 result,
                 difference.isEmpty()
                         ? ScenarioFile.showed(file).difference(result, nodes)
-                        : difference);
+                        : difference,
+                others);
     }
 
     /** Says whether the saved file repeats the run. */

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
-import raft.harness.judge.Outcome;
 import raft.harness.search.kept.AcceptedFinding;
 
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.stream.Stream;
  * @param failures the first few runs that ended with an error
  * @param sample a run without a violation, if there is one and no finding
  * @param waived also what the search has waived by itself
+ * @param gaps a sentence for each feature of the store that the search has left out
  */
 public record WarmSearchResults(
         SearchOptions options,
@@ -33,26 +33,15 @@ public record WarmSearchResults(
         SearchStatistics statistics,
         double seconds,
         Set<Promise> waived,
+        List<String> gaps,
         CoverageTotals messages) {
     /**
-     * @param wasTried whether a run at true speed came to its end
+     * @param isRefuted whether a run at true speed came to its end without it
      */
-    public record Unconfirmed(Finding suspicion, boolean wasTried) {}
+    public record Unconfirmed(Finding suspicion, boolean isRefuted) {}
 
-    public SearchVerdict verdict() {
-        if (!findings.isEmpty()) {
-            return new SearchVerdict(Outcome.VIOLATION, "");
-        }
-        SearchVerdict plain =
-                SearchVerdict.of(
-                        options,
-                        statistics.hasCompleteStorm(),
-                        statistics.sawLeader(),
-                        statistics.leaderCount());
-        // An accepted bug may end each cluster early, but a search without a storm proves nothing.
-        return accepted.isEmpty() || statistics.stormCount() == 0
-                ? plain
-                : new SearchVerdict(Outcome.VALID, plain.caveat());
+    public SearchEvidence evidence() {
+        return SearchEvidence.of(options, statistics);
     }
 
     /** Returns the kept runs. The first one shows the search best. */
@@ -71,7 +60,7 @@ public record WarmSearchResults(
         return new SearchTotals(
                 statistics.stormCount(),
                 findings.size(),
-                verdict().isInconclusive() ? List.of(options.firstSeed()) : List.of(),
+                List.of(),
                 statistics.nodeSeconds(),
                 seconds,
                 0,

@@ -187,11 +187,14 @@ final class EvidenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"register", "cas-register", "counter", "txn-list-append"})
-    void storeWhoseWritesNeverReturnIsNotValid(String workload) throws Exception {
+    void storeWhoseWritesNeverReturnHasStalled(String workload) throws Exception {
         cluster.refusal =
                 asked -> !asked.isRead() && cluster.nowNanos() > 10 * SECOND ? "refused" : null;
         Results results = run(workload, KILL);
-        assertThat(results.verdict()).isEqualTo("insufficient-evidence");
+
+        assertThat(results.brokenRules())
+                .extracting(Results.BrokenRule::rule)
+                .containsExactly("liveness");
         assertThat(failedGates(results)).containsExactly("final-writes");
         Results.Outage writes = Objects.requireNonNull(results.availability().writes());
         Results.Outage reads = Objects.requireNonNull(results.availability().reads());

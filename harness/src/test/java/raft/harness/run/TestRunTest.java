@@ -100,6 +100,46 @@ final class TestRunTest {
         assertThat(cluster.healed).isEqualTo(cluster.injected).hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "true, false, violation",
+        "false, false, insufficient-evidence",
+        "true, true, insufficient-evidence"
+    })
+    void aConfirmedChangeOfMembersMustTakeEffectOnAHealthyCluster(
+            boolean isConfirmed, boolean hasOtherFault, String verdict) throws Exception {
+        var failed =
+                new FaultOutcome(
+                        FaultOutcome.Status.INDETERMINATE,
+                        List.of("the members are the same"),
+                        isConfirmed);
+        cluster.onInject = fault -> fault.id() == 1 ? failed : FakeCluster.PROVEN;
+        cluster.injectNanos = 2_000_000_000L;
+        var removal = new PlannedFault(1, FaultKind.MEMBERSHIP_SHRINK, 2_000, 7_000, NODES);
+        var cut = new PlannedFault(2, FaultKind.PARTITION_ONE, 2_500, 6_000, NODES);
+
+        Results results =
+                run(
+                        new FaultPlan(hasOtherFault ? List.of(removal, cut) : List.of(removal)),
+                        (_, _) -> cluster);
+
+        assertThat(results.verdict()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, valid", "5000, insufficient-evidence"})
+    void aFaultThatWaitsForWritesMustGetThem(int count, String verdict) throws Exception {
+        Path file =
+                Files.writeString(
+                        root.resolve("plan.json"),
+                        """
+                        {"schema": 12, "faults": [{"id": 1, "kind": "pause-one", "target": "not-leader", "startMillis": 2000, "endMillis": 2500, "until": "%d writes"}]}
+                        """
+                                .formatted(count));
+
+        assertThat(run(PlanFile.read(file, NODES), (_, _) -> cluster).verdict()).isEqualTo(verdict);
+    }
+
     @Test
     void everythingOfARunIsInItsFolderAndLatestPointsThere() throws Exception {
         Results results = run();

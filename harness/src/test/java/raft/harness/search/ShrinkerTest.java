@@ -131,7 +131,8 @@ final class ShrinkerTest {
         NodeCode code = TestSubjects.ownNode("C6").code();
         Scenario whole = Scenario.ofSeed(1, 5_000);
 
-        Scenario small = Shrinker.smallest(whole, code, 3_600, () -> false, (_, _) -> {});
+        Scenario small =
+                Shrinker.smallest(whole, code, 3_600, () -> false, (_, _) -> {}, (_, _) -> {});
 
         assertThat(SimRun.run(small, code, null).signatures())
                 .isNotEmpty()

@@ -1,5 +1,8 @@
 package raft.shell.command;
 
+import raft.harness.judge.CommandRecord;
+import raft.harness.judge.Outcome;
+
 import java.io.PrintWriter;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -43,9 +46,11 @@ public final class Crashes {
         }
     }
 
-    /** Returns the status of the process if its command ended with {@code status}. */
-    public int status(int status) {
-        return crashed.get() && status == ExitStatus.VALID ? ExitStatus.FAILURE : status;
+    /** Adds an error if a thread has crashed. */
+    public void addTo(CommandRecord record) {
+        if (crashed.get()) {
+            record.add(Outcome.ERROR, "");
+        }
     }
 
     public static String sentence(Throwable problem) {

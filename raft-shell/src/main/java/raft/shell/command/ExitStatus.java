@@ -1,37 +1,38 @@
 package raft.shell.command;
 
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 
-import java.util.List;
-
-/** Exit statuses of all commands. */
+/** Exit statuses. A command with a verdict takes its own from a {@link CommandRecord}. */
 public final class ExitStatus {
-    public static final int VALID = 0;
-    public static final int VIOLATION = 1;
 
-    /** The check ran out of time or memory, or there was too little evidence. */
-    public static final int UNKNOWN = 2;
+    /** Also for a command without a verdict that has done its work. */
+    public static final int VALID = of(Outcome.VALID);
+
+    public static final int VIOLATION = of(Outcome.VIOLATION);
+
+    /** Something is unfinished or in doubt. */
+    public static final int UNKNOWN = of(Outcome.UNKNOWN);
 
     /** Bad usage, or input that cannot be read. */
-    public static final int USAGE = 254;
+    public static final int USAGE = CommandRecord.REFUSED_STATUS;
 
     /** The harness or its environment failed. */
-    public static final int FAILURE = 255;
-
-    private static final List<Integer> WORST_FIRST =
-            List.of(VIOLATION, FAILURE, USAGE, UNKNOWN, VALID);
+    public static final int FAILURE = of(Outcome.ERROR);
 
     private ExitStatus() {}
 
-    /** Returns the status for a verdict as written in results.json. */
-    public static int of(String verdict) {
-        return Outcome.of(verdict).exitStatus();
+    /** Returns the status of a command that only reports this outcome. */
+    public static int of(Outcome outcome) {
+        return CommandRecord.of(outcome).exitStatus();
     }
 
-    /** Returns the worse of two statuses. A violation is the worst, followed by a failure. */
-    public static int worse(int one, int other) {
-        int first = WORST_FIRST.indexOf(one);
-        int second = WORST_FIRST.indexOf(other);
-        return (first >= 0 && first <= second) || second < 0 ? one : other;
+    /** Returns the status of a command that has had two parts. */
+    public static int ofBoth(int one, int other) {
+        var record = new CommandRecord();
+        record.addStatus(one);
+        record.addStatus(other);
+        record.end();
+        return record.exitStatus();
     }
 }

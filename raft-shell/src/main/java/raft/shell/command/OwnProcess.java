@@ -1,7 +1,5 @@
 package raft.shell.command;
 
-import raft.harness.judge.Outcome;
-
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +34,7 @@ public final class OwnProcess {
                 .name("end-with-starter")
                 .start(() -> {
                     ProcessHandle.of(starter).ifPresent(it -> it.onExit().join());
-                    System.exit(Outcome.ERROR.exitStatus());
+                    System.exit(ExitStatus.FAILURE);
                 });
     }
 

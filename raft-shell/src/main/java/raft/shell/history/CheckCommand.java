@@ -23,11 +23,13 @@ import raft.checker.model.Models;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunList;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.subject.follow.FollowedCluster;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
@@ -58,8 +60,7 @@ import java.util.stream.Stream;
 /**
  * {@code ./raft check}: checks recorded histories.
  *
- * <p>With several histories, the command returns the worst exit status, see {@link
- * ExitStatus#worse}.
+ * <p>With several histories, the command returns the worst exit status, see {@link CommandRecord}.
  */
 @Command(
         name = "check",
@@ -76,7 +77,7 @@ import java.util.stream.Stream;
             "  ./raft check --model snapshot-isolation transactions.edn",
             "  ./raft check --model my.pkg.MyModel --model-path my-models.jar history.jsonl"
         })
-public final class CheckCommand implements Callable<Integer>, InSession {
+public final class CheckCommand implements HasVerdict, Callable<Integer>, InSession {
     private static final int WIDTH = 80;
     private static final String NOT_READABLE = "not readable";
     private static final String CHECKER_ERROR = "with a checker error";
@@ -155,6 +156,13 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         session = entered;
     }
 
+    private final CommandRecord record = new CommandRecord();
+
+    @Override
+    public CommandRecord record() {
+        return record;
+    }
+
     @Override
     public Integer call() {
         List<Path> histories = new ArrayList<>();
@@ -200,18 +208,18 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         }
         Meaning meaning = meaningOptions.meaning(model);
         PrintWriter out = spec.commandLine().getOut();
-        int status = ExitStatus.VALID;
         counts.clear();
         siblings = histories;
         for (Path one : histories) {
-            status = ExitStatus.worse(status, checkOne(one, meaning, budget, out));
+            checkOne(one, meaning, budget, out);
             out.flush();
         }
         if (histories.size() > 1 && output == OutputForm.TEXT) {
             out.println(summary());
             out.flush();
         }
-        return status;
+        record.end();
+        return record.exitStatus();
     }
 
     /** Returns the history that this shell records, otherwise that of the latest run. */
@@ -242,7 +250,6 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                 + " histories: "
                 + Stream.of(
                                 label(Outcome.VALID),
-                                Results.NO_ANOMALY_FOUND,
                                 label(Outcome.VIOLATION),
                                 label(Outcome.INSUFFICIENT_EVIDENCE),
                                 label(Outcome.UNKNOWN),
@@ -253,10 +260,6 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                         .collect(Collectors.joining(", "));
     }
 
-    private static String label(HistoryCheck.Result result) {
-        return result.isIncomplete() ? Results.NO_ANOMALY_FOUND : label(result.outcome());
-    }
-
     private static String label(Outcome outcome) {
         return outcome == Outcome.INSUFFICIENT_EVIDENCE ? "not enough evidence" : outcome.label();
     }
@@ -265,24 +268,24 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         return new ParameterException(spec.commandLine(), problem);
     }
 
-    private int checkOne(Path given, Meaning meaning, Budget budget, PrintWriter out) {
+    private void checkOne(Path given, Meaning meaning, Budget budget, PrintWriter out) {
         if (given.toString().equals("-")) {
-            return checkStandardInput(meaning, budget, out);
-        }
-        if (Files.isDirectory(given)) {
+            checkStandardInput(meaning, budget, out);
+        } else if (Files.isDirectory(given)) {
             PrintWriter err = spec.commandLine().getErr();
-            return failed(out, err, given, "this folder contains no history", ExitStatus.USAGE);
+            failed(out, err, given, "this folder contains no history", ExitStatus.USAGE);
+        } else {
+            checkFile(given, given, meaning, budget, out);
         }
-        return checkFile(given, given, meaning, budget, out);
     }
 
-    private int checkStandardInput(Meaning meaning, Budget budget, PrintWriter out) {
+    private void checkStandardInput(Meaning meaning, Budget budget, PrintWriter out) {
         Path name = Path.of("-");
         PrintWriter err = spec.commandLine().getErr();
         try (var input = StandardInput.copy()) {
-            return checkFile(input.file(), name, meaning, budget, out);
+            checkFile(input.file(), name, meaning, budget, out);
         } catch (IOException e) {
-            return failed(out, err, name, "standard input cannot be read: " + e, ExitStatus.USAGE);
+            failed(out, err, name, "standard input cannot be read: " + e, ExitStatus.USAGE);
         }
     }
 
@@ -290,7 +293,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
      * @param file the file to read
      * @param shown its name in messages
      */
-    private int checkFile(Path file, Path shown, Meaning meaning, Budget budget, PrintWriter out) {
+    private void checkFile(Path file, Path shown, Meaning meaning, Budget budget, PrintWriter out) {
         PrintWriter err = spec.commandLine().getErr();
         List<String> warnings = new ArrayList<>();
         var command = new CheckingCommand(spec, modelName, meaningOptions);
@@ -308,21 +311,22 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                             progress);
             HistoryCheck.Result result =
                     check.among(new SiblingFiles(siblings, command)).run(showOrder);
+            record.add(result.outcome(), shown.toString());
             progress.clear();
             print(out, shown, result, warnings);
-            counts.merge(label(result), 1, Integer::sum);
-            return result.outcome().exitStatus();
+            counts.merge(label(result.outcome()), 1, Integer::sum);
+
         } catch (NoSuchFileException e) {
-            return failed(out, err, shown, "no file or run has this name", ExitStatus.USAGE);
+            failed(out, err, shown, "no file or run has this name", ExitStatus.USAGE);
         } catch (IOException | IllegalArgumentException e) {
             String problem = command.withRemedy(e, file).replace(file + ":", shown + ":");
-            return failed(out, err, shown, problem, ExitStatus.USAGE);
+            failed(out, err, shown, problem, ExitStatus.USAGE);
         } catch (IllegalStateException | OutOfMemoryError e) {
-            return failed(out, err, shown, "the checker failed: " + e, ExitStatus.FAILURE);
+            failed(out, err, shown, "the checker failed: " + e, ExitStatus.FAILURE);
         }
     }
 
-    private int failed(PrintWriter out, PrintWriter err, Path file, String problem, int status) {
+    private void failed(PrintWriter out, PrintWriter err, Path file, String problem, int status) {
         counts.merge(status == ExitStatus.USAGE ? NOT_READABLE : CHECKER_ERROR, 1, Integer::sum);
         if (output == OutputForm.JSON) {
             Map<String, Object> object = new LinkedHashMap<>();
@@ -334,7 +338,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         boolean named = problem.startsWith(file + ":");
         err.println("raft: " + (named ? problem : file + ": " + problem));
         err.flush();
-        return status;
+        record.addStatus(status);
     }
 
     private void print(
@@ -357,7 +361,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                         result.verdict().operationCount(),
                         result.model(),
                         result.seconds());
-        String verdict = head.formatted(label(result)) + result.promiseClause();
+        String verdict = head.formatted(label(result.outcome())) + result.promiseClause();
         // A script may expect the verdict on one line.
         (session != null && session.isInteractive()
                         ? TextLines.wrap("", verdict, session.columns())
@@ -391,9 +395,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         if (result.layout() != null) {
             object.put(LayoutLines.JSON_FIELD, result.layout());
         }
-        if (result.isIncomplete()) {
-            object.put("incomplete", true);
-        }
+
         if (result.isPart()) {
             object.put("part", true);
         }

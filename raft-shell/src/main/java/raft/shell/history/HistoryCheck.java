@@ -40,7 +40,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads and checks one history file with one meaning. The time budget covers both steps. Commands
@@ -59,9 +58,6 @@ public final class HistoryCheck {
     private static final String TOO_LARGE =
             "the history does not fit into memory; give Java more, for example with"
                     + " RAFT_JAVA_OPTIONS=-Xmx8g";
-
-    private static final String MORE_BUDGET =
-            "To finish the search, run './raft check' with a larger --timeout or --memory.";
 
     private final Path file;
     private final String name;
@@ -107,7 +103,6 @@ public final class HistoryCheck {
      * @param notes the assumptions behind a violation; its explanation has them too. For another
      *     verdict: what it does not cover, and what weaker models say
      * @param isPart whether the file says that it has only a part of a history
-     * @param isIncomplete see {@link StreamChecker.Result#isIncomplete}
      * @param layout how a file of flat records was read; null for other files
      */
     public record Result(
@@ -120,7 +115,6 @@ public final class HistoryCheck {
             long seed,
             List<String> notes,
             boolean isPart,
-            boolean isIncomplete,
             @Nullable FieldLayout layout) {
         /** Returns what a valid history is, for example "linearizable". */
         public String promise() {
@@ -130,7 +124,6 @@ public final class HistoryCheck {
         /** Returns the end of a verdict's line, for example ": not linearizable". */
         String promiseClause() {
             return switch (verdict) {
-                case Verdict.Valid _ when isIncomplete -> ": not shown to be " + promise();
                 case Verdict.Valid _ -> (isPart ? ": this part is " : ": ") + promise();
                 case Verdict.Violation _ -> ": not " + promise();
                 case Verdict.Unknown _ -> model.isEmpty() ? "" : ": not shown to be " + promise();
@@ -164,7 +157,6 @@ public final class HistoryCheck {
                     seed,
                     otherNotes,
                     isPart,
-                    isIncomplete,
                     layout);
         }
 
@@ -240,7 +232,6 @@ public final class HistoryCheck {
                 seed,
                 notes,
                 part != null,
-                false,
                 layout);
     }
 
@@ -428,7 +419,6 @@ public final class HistoryCheck {
                 seed,
                 List.of(),
                 part != null,
-                false,
                 layout);
     }
 
@@ -443,11 +433,8 @@ public final class HistoryCheck {
                 checked.order(),
                 meant,
                 seed,
-                checked.isIncomplete()
-                        ? Stream.concat(checked.remarks().stream(), Stream.of(MORE_BUDGET)).toList()
-                        : checked.remarks(),
+                checked.remarks(),
                 part != null,
-                checked.isIncomplete(),
                 layout);
     }
 

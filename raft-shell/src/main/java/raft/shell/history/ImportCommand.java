@@ -17,6 +17,7 @@ import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.Statistics;
 import raft.harness.explain.why.FaultSpan;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.run.RunFolder;
@@ -25,6 +26,7 @@ import raft.harness.support.files.ShellWords;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
+import raft.shell.command.HasVerdict;
 import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;
 
@@ -50,7 +52,7 @@ import java.util.concurrent.Callable;
             "Reads the same files and folders as 'check'. Each history becomes a run."
         },
         footer = {"Example: raft history import jepsen/history.edn --model register"})
-final class ImportCommand implements Callable<Integer> {
+final class ImportCommand implements HasVerdict, Callable<Integer> {
     @Parameters(
             paramLabel = "FILE|DIR|-",
             arity = "1..*",
@@ -83,6 +85,13 @@ final class ImportCommand implements Callable<Integer> {
 
     @Mixin private Histories histories = new Histories();
 
+    private final CommandRecord record = new CommandRecord();
+
+    @Override
+    public CommandRecord record() {
+        return record;
+    }
+
     @Override
     public Integer call() throws IOException {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,60}")) {
@@ -95,29 +104,35 @@ final class ImportCommand implements Callable<Integer> {
                                         .stream())
                         .toList();
         if (files.size() == 1) {
-            return importOne(files.getFirst());
+            importOne(files.getFirst());
+        } else {
+            importAll(files);
         }
+        record.end();
+        return record.exitStatus();
+    }
+
+    private void importAll(List<Path> files) throws IOException {
         histories.checkAmong(files);
-        int status = ExitStatus.VALID;
         for (Path file : files) {
             if (!histories.json()) {
                 histories.out().println(file + ":");
             }
             try {
-                status = ExitStatus.worse(status, importOne(file));
+                importOne(file);
             } catch (UsageException e) {
                 histories.err().println("raft: " + e.getMessage());
-                status = ExitStatus.worse(status, ExitStatus.USAGE);
+                record.addStatus(ExitStatus.USAGE);
             }
         }
-        return status;
     }
 
-    private int importOne(Path given) throws IOException {
+    private void importOne(Path given) throws IOException {
         if (given.toString().equals("-")) {
             try (var input = StandardInput.copy()) {
-                return importFile(input.file(), given);
+                importFile(input.file(), given);
             }
+            return;
         }
         if (!Files.isRegularFile(given)) {
             throw new UsageException(
@@ -126,14 +141,15 @@ final class ImportCommand implements Callable<Integer> {
                                     ? ": this folder contains no history"
                                     : " does not exist or is not a file"));
         }
-        return importFile(given, given);
+        importFile(given, given);
     }
 
     /**
      * @param given what the user called the file
      */
-    private int importFile(Path file, Path given) throws IOException {
+    private void importFile(Path file, Path given) throws IOException {
         HistoryCheck.Result checked = histories.check(file, meaningOptions, model, timeout);
+        record.add(checked.outcome(), given.toString());
         histories.tellLayout(given, checked);
         if (checked.model().isEmpty() && checked.verdict() instanceof Verdict.Unknown unknown) {
             histories
@@ -142,7 +158,7 @@ final class ImportCommand implements Callable<Integer> {
                             "raft: nothing was imported: "
                                     + unknown.reason()
                                     + "; raise --timeout");
-            return ExitStatus.UNKNOWN;
+            return;
         }
         String modelName = checked.model();
         List<String> words =
@@ -174,7 +190,7 @@ final class ImportCommand implements Callable<Integer> {
             histories
                     .out()
                     .println(
-                            (results.isIncomplete() ? Results.NO_ANOMALY_FOUND : results.verdict())
+                            results.verdict()
                                     + ": "
                                     + results.operations()
                                     + " operations, "
@@ -188,7 +204,6 @@ final class ImportCommand implements Callable<Integer> {
             }
             histories.out().println("Saved in " + folder.path());
         }
-        return ExitStatus.of(results.verdict());
     }
 
     private HistoryHeader header(HistoryHeader read, HistoryCheck.Result checked) {
@@ -224,7 +239,7 @@ final class ImportCommand implements Callable<Integer> {
         Verdict.Explanation why =
                 verdict instanceof Verdict.Violation violation ? violation.explanation() : null;
         Outcome outcome = checked.outcome();
-        Outcome ofChecker = checked.isIncomplete() ? Outcome.UNKNOWN : outcome;
+
         Map<String, Map<String, Long>> counts = new LinkedHashMap<>();
         statistics
                 .functions()
@@ -257,7 +272,7 @@ final class ImportCommand implements Callable<Integer> {
                 Results.AnomalyResult.of(why),
                 verdict instanceof Verdict.Unknown unknown ? List.of(unknown.reason()) : List.of(),
                 List.of(),
-                checked.invariant() == null ? ofChecker.label() : "not-checked",
+                checked.invariant() == null ? outcome.label() : "not-checked",
                 checked.seconds(),
                 List.of(),
                 counts,

@@ -134,7 +134,7 @@ public final class ListCommand implements Callable<Integer> {
                             Locale.ROOT,
                             form,
                             lastPart(run.name(), nameWidth),
-                            ofTests.contains(run) ? shortVerdict(run.shownVerdict()) : "canary",
+                            ofTests.contains(run) ? shortVerdict(run.verdict()) : "canary",
                             run.cluster(),
                             run.nodes() > 0 ? Integer.toString(run.nodes()) : "",
                             run.operations() < 0 ? "-" : Long.toString(run.operations()),

@@ -8,7 +8,9 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ClusterKind;
 import raft.harness.explain.query.ClientNames;
 import raft.harness.explain.report.RepeatCommand;
+import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CommandRecord;
 import raft.harness.run.SessionWaivers;
 import raft.harness.subject.Subject;
 import raft.harness.subject.follow.FollowedCluster;
@@ -72,6 +74,7 @@ public final class Session implements AutoCloseable {
     private final Path usualStore;
     private volatile @Nullable Path store;
     private final Map<String, Kept> branches = new TreeMap<>();
+    private final CommandRecord record = new CommandRecord();
     private volatile Consumer<News> announce;
     private volatile @Nullable LiveCluster cluster;
     private volatile boolean interactive;
@@ -80,6 +83,9 @@ public final class Session implements AutoCloseable {
 
     private volatile @Nullable SessionFolder folder;
     private boolean judges = true;
+
+    /** The latest cluster that a tour has used. */
+    private volatile @Nullable LiveCluster lesson;
 
     private volatile Secrets secrets = new Secrets();
 
@@ -103,6 +109,11 @@ public final class Session implements AutoCloseable {
         Session session = new Session(folder, _ -> {});
         session.judges = false;
         return session;
+    }
+
+    /** Returns what the verdicts of its clusters say against the status 0. */
+    public CommandRecord record() {
+        return record;
     }
 
     public Path histories() {
@@ -191,6 +202,14 @@ public final class Session implements AutoCloseable {
     /** Returns the cluster that is up, or null. */
     public @Nullable LiveCluster clusterOrNull() {
         return cluster;
+    }
+
+    /**
+     * Keeps the verdict of the present cluster out of the exit status, because a tour breaks it on
+     * purpose.
+     */
+    public void markAsLesson() {
+        lesson = cluster;
     }
 
     /** Returns the moments saved by 'branch', by name. */
@@ -401,7 +420,11 @@ public final class Session implements AutoCloseable {
                 return List.of();
             }
             files.saveJourney(up);
-            return SessionEnd.lines(up, isReplaced, up.closeAndJudge(files));
+            Results results = up.closeAndJudge(files);
+            if (!up.equals(lesson)) {
+                record.add(SessionEnd.forStatus(results), "");
+            }
+            return SessionEnd.lines(up, isReplaced, results);
         } finally {
             files.setRunning(false);
 

@@ -4,6 +4,7 @@ import raft.harness.explain.report.ReportPage;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.Outcome;
+import raft.harness.run.SessionResults;
 import raft.harness.support.text.Plural;
 
 import java.nio.file.Files;
@@ -39,5 +40,17 @@ final class SessionEnd {
     private static String what(LiveCluster ended, boolean isReplaced) {
         String cluster = isReplaced ? "the previous cluster" : "the cluster";
         return ended.host() == null ? cluster + " is down" : "you left " + cluster;
+    }
+
+    /**
+     * Returns what a session adds to the shell's exit status. The user chooses how much to try, so
+     * too little is no shortfall; but a node that has ended by itself is a doubt.
+     */
+    static Outcome forStatus(Results results) {
+        Outcome verdict = Outcome.of(results.verdict());
+        boolean hasLostNode =
+                results.gates().stream()
+                        .anyMatch(gate -> gate.name().equals(SessionResults.NODES_RAN));
+        return verdict == Outcome.INSUFFICIENT_EVIDENCE && !hasLostNode ? Outcome.VALID : verdict;
     }
 }

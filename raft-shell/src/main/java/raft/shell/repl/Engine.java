@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
+import raft.harness.judge.Outcome;
 import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.CommandExecution;
@@ -100,7 +101,7 @@ public final class Engine {
             if (status != 0 && !place.isEmpty()) {
                 complain(place + ": " + failure(words, status));
             }
-            worst = ExitStatus.worse(worst, status);
+            worst = ExitStatus.ofBoth(worst, status);
             if (leaving || (worst != 0 && !keepGoing)) {
                 break;
             }
@@ -118,7 +119,7 @@ public final class Engine {
 
     private static String failure(List<String> words, int status) {
         String command = TextLines.fit(noted(words, null).replace('\n', ' '), QUOTED_MAX);
-        return status == ExitStatus.VIOLATION
+        return Outcome.ofStatus(status) == Outcome.VIOLATION
                 ? "'" + command + "' found a violation"
                 : "'" + command + "' failed with status " + status;
     }
@@ -139,7 +140,7 @@ public final class Engine {
                 int status = words.size() > 1 ? execute(words.subList(1, words.size())) : 0;
                 tryDepth--;
                 // 'try' allows errors, but never hides a violation.
-                yield status == 1 ? 1 : 0;
+                yield Outcome.ofStatus(status) == Outcome.VIOLATION ? status : 0;
             }
             default -> execute(words);
         };
@@ -229,13 +230,13 @@ public final class Engine {
                 out.flush();
             }
             int status = line(line, keepGoing, place);
-            worst = ExitStatus.worse(worst, status);
+            worst = ExitStatus.ofBoth(worst, status);
             if (leaving || (status != 0 && !keepGoing)) {
                 return worst;
             }
         }
         return pending.isEmpty()
                 ? worst
-                : ExitStatus.worse(worst, line(pending.toString(), keepGoing, place));
+                : ExitStatus.ofBoth(worst, line(pending.toString(), keepGoing, place));
     }
 }

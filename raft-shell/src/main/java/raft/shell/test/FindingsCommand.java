@@ -181,6 +181,12 @@ public final class FindingsCommand implements Callable<Integer> {
             String given = KeptFindings.nameOf(Path.of(word));
             boolean isKept = kept.byName().containsKey(given);
             KeptFinding finding = isKept ? kept.named(given) : ofRun(kept, acceptance);
+            if (acceptance != null && acceptance.log() == null && finding.needsLog()) {
+                throw new UsageException(
+                        "the cause of this finding is unknown, so any other bug with its symptom"
+                            + " would be accepted too; add --log with words that a node prints when"
+                            + " this bug shows");
+            }
             String name = isKept ? given : kept.nameFor(finding);
             kept.write(name, kept.byName().getOrDefault(name, finding).with(acceptance));
             PrintWriter out = histories.out();

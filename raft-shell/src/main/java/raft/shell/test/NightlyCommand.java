@@ -7,6 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import raft.harness.cluster.ClusterKind;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.run.PlantedBug;
 import raft.harness.search.nightly.Cell;
@@ -27,6 +28,7 @@ import raft.harness.support.files.SecretVariables;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.Home;
 import raft.shell.command.OwnProcess;
 import raft.shell.command.ProgressLine;
@@ -82,7 +84,8 @@ import java.util.stream.Stream;
             "  ./raft nightly --faults partition,kill --shard 1/3     first of three machines",
             "  ./raft nightly --budget 8h --on swarm                  on a Docker Swarm"
         })
-public final class NightlyCommand implements Callable<Integer>, OptionGroups, ProjectFile.User {
+public final class NightlyCommand
+        implements HasVerdict, Callable<Integer>, OptionGroups, ProjectFile.User {
     /** {@code --score} uses 1/16 of the budget. */
     private static final int SCORE_SHARE = 16;
 
@@ -165,13 +168,18 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
     private final AtomicBoolean stop = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile @Nullable Process running;
-    private volatile int status = Outcome.ERROR.exitStatus();
+    private final CommandRecord record = new CommandRecord();
 
     private String fromFile = "";
 
     @Override
     public void tookOptions(String line) {
         fromFile = line;
+    }
+
+    @Override
+    public CommandRecord record() {
+        return record;
     }
 
     @Override
@@ -207,7 +215,7 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
                             ProjectFindings.read(histories.root()).acceptances());
             NightSummary summary = run(subject, options, start, new Screen(line));
             line.clear();
-            status = summary.exitStatus();
+            end(summary);
             if (summary.finished()) {
                 thinOldNights();
             }
@@ -216,7 +224,7 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
             if (options.shard().equals(Shard.ALL)) {
                 report(summary);
             }
-            return shards.ended(folder(summary), status);
+            return shards.ended(folder(summary), record.exitStatus());
         } finally {
             histories.out().flush();
             histories.err().flush();
@@ -236,7 +244,7 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
                     (arguments, log, limit) -> launch(subject, arguments, log, limit),
                     screen);
         } catch (IOException e) {
-            status = Outcome.ERROR.exitStatus();
+
             throw new IOException(
                     "the nightly run cannot be saved in %s: %s; free some space or allow writing there, or choose another folder with --store"
                             .formatted(histories.root().resolve("nightly"), e.getMessage()),
@@ -262,9 +270,15 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
 
     private int merge(ShardFolders parts) throws IOException {
         NightSummary summary = NightMerge.merge(histories.root(), parts, this::print);
+        end(summary);
         print(summary);
         report(summary);
-        return summary.exitStatus();
+        return record.exitStatus();
+    }
+
+    private void end(NightSummary summary) {
+        record.add(summary.outcome(), summary.line());
+        record.end();
     }
 
     private void report(NightSummary summary) throws IOException {
@@ -315,7 +329,10 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
 
         @Override
         public void starts(Night.Now now, NightSummary soFar) {
-            status = soFar.exitStatus();
+            // A resumed night may have a violation already.
+            if (soFar.outcome() == Outcome.VIOLATION) {
+                record.add(Outcome.VIOLATION, soFar.line());
+            }
             line.show(now.toString(), now.toString(), histories.width());
         }
 
@@ -323,7 +340,10 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
         public void ends(NightRun run) {
             line.clear();
             print(run);
-            failed |= shards.failFast && run.isViolation() && !run.passed();
+            if (run.isViolation() && !run.passed()) {
+                record.add(Outcome.VIOLATION, run.why());
+                failed |= shards.failFast;
+            }
         }
 
         @Override
@@ -468,7 +488,7 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
                 System.err.println("raft: gave up waiting for the nightly run to end");
             }
             // Without this, the JVM would return the signal's status and hide a violation.
-            Runtime.getRuntime().halt(status);
+            Runtime.getRuntime().halt(record.exitStatus());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -482,7 +502,7 @@ public final class NightlyCommand implements Callable<Integer>, OptionGroups, Pr
             String result =
                     run.isCanary()
                             ? run.passed() ? "found" : "missed"
-                            : run.accepted() != null
+                            : run.accepted() != null && run.passed()
                                     ? "accepted"
                                     : ListCommand.shortVerdict(run.verdict());
             String test =

@@ -8,9 +8,11 @@ import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
+import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.SubjectRunDefaults;
 import raft.harness.search.SubjectRun;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
@@ -37,7 +39,15 @@ final class OneTest {
     private final @Nullable ProgramTest program;
     private final SubjectRun run;
 
+    /** Whether it goes on after a wrong answer, which may be an accepted one. */
+    private final boolean playsOn;
+
     OneTest(TestRequest request, Settings settings) {
+        this(request, settings, false);
+    }
+
+    private OneTest(TestRequest request, Settings settings, boolean playsOn) {
+        this.playsOn = playsOn;
         this.request = request;
         this.settings = settings;
         this.subject = request.subject();
@@ -89,7 +99,11 @@ final class OneTest {
         supervision.progress = progress;
         supervision.stopRequested = () -> stop.isRequested() || isOver.getAsBoolean();
 
-        return run.run(subject.policyFor(settings), setup -> start(setup, stop), supervision);
+        SubjectRunDefaults policy = subject.policyFor(settings);
+        return run.run(
+                playsOn ? policy.with(SubjectRunDefaults.Trait.ENDS_AT_VIOLATION, false) : policy,
+                setup -> start(setup, stop),
+                supervision);
     }
 
     /**
@@ -106,6 +120,25 @@ final class OneTest {
                         ? members
                         : members.subList(0, 3);
         return new OneTest(request, settings.with(nodes, settings.seed() + number));
+    }
+
+    OneTest playingOn() {
+        return new OneTest(request, settings, true);
+    }
+
+    /** Returns this test for a new cluster. */
+    OneTest withLaterSeed(long offset) {
+        return new OneTest(
+                request, settings.with(settings.members(), settings.seed() + offset), playsOn);
+    }
+
+    /**
+     * Returns for how long its clients must send requests. A paced plan of the user ends with its
+     * last fault.
+     */
+    double owedSeconds() {
+        FaultPlan plan = settings.plan();
+        return plan != null && plan.isPaced() ? 0 : settings.time().toMillis() / 1e3;
     }
 
     private Cluster start(Setup setup, Stopping stop) throws IOException {

@@ -1,28 +1,23 @@
 package raft.shell.test;
 
-import com.google.common.collect.Comparators;
-
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.search.Deadline;
-import raft.harness.search.RunResult;
-import raft.harness.search.SavedFailure;
-import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.search.kept.KeptFindings;
 import raft.harness.search.replay.ReplayLauncher;
 import raft.harness.search.replay.ReplayOptions;
 import raft.harness.search.replay.ReplayResult;
-import raft.harness.search.replay.ReplayRun;
-import raft.harness.subject.Subject;
 import raft.harness.support.files.ShellWords;
 import raft.shell.command.DurationOption;
-import raft.shell.command.ExitStatus;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.OutputForm;
+import raft.shell.command.ProjectFindings;
 import raft.shell.history.NamedRun;
 import raft.shell.live.UsageException;
 import raft.shell.subject.SavedSubject;
@@ -31,9 +26,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
  * {@code ./raft replay}: finds a saved run or file and its nodes, and hands them to {@link
@@ -46,7 +39,7 @@ import java.util.stream.Stream;
         description = {
             "Repeat a saved run on the program in this project. If its finding does not show,"
                     + " also try variations of its faults, because a fix may be incomplete.",
-            "The last line is CAME BACK, FIXED, NOT SHOWN or DIVERGED (docs/replay.md)."
+            "The last line is the result, such as CAME BACK or FIXED (docs/replay.md)."
         },
         footer = {
             "Examples:",
@@ -55,7 +48,7 @@ import java.util.stream.Stream;
             "  ./raft replay double-vote.json --budget 5m",
             "  ./raft replay 42 --bug L1 --events"
         })
-public final class ReplayCommand extends SavedFailureCommand {
+public final class ReplayCommand extends SavedFailureCommand implements HasVerdict {
 
     @Option(
             names = "--budget",
@@ -69,10 +62,14 @@ public final class ReplayCommand extends SavedFailureCommand {
     @Mixin private DebugOptions debug = new DebugOptions();
     @Mixin private EventOptions events = new EventOptions();
 
-    private volatile int status = ExitStatus.FAILURE;
-    private @Nullable ReplayResult lastResult;
+    private final CommandRecord record = new CommandRecord();
     private Deadline end = Deadline.NEVER;
     private boolean wasStopped;
+
+    @Override
+    public CommandRecord record() {
+        return record;
+    }
 
     @Override
     void begin() {
@@ -103,16 +100,22 @@ public final class ReplayCommand extends SavedFailureCommand {
                             : "--debug needs one finding; name its file");
         }
         PrintWriter out = histories.json() ? histories.err() : histories.out();
-        Outcome worst = Outcome.VALID;
+
         for (String name : kept.byName().keySet()) {
             SimOutput.print(out, "Kept finding " + name + ": " + kept.named(name).title());
-            lastResult = null;
-            int own = run(target(kept.playable(name)));
-            ReplayResult result = lastResult;
-            if (result == null) {
-                return own;
-            }
             boolean isAccepted = kept.named(name).accepted() != null;
+            ReplayTarget target = target(kept.playable(name));
+            if (debug.isWanted()) {
+                return run(target);
+            }
+            ReplayResult result =
+                    replay(
+                            target,
+                            isFolder ? kept : ProjectFindings.read(histories.root()),
+                            isFolder && kept.isAccepted(name));
+            if (result == null) {
+                return record.exitStatus();
+            }
             if (isAccepted && result.kind() == ReplayResult.Kind.FIXED) {
                 kept.noteFix(name);
                 SimOutput.print(
@@ -120,67 +123,71 @@ public final class ReplayCommand extends SavedFailureCommand {
                         "To end its acceptance: "
                                 + ShellWords.lab("findings keep " + ShellWords.quoted(name)));
             }
-            AcceptedFinding accepted = isFolder ? covering(kept, result) : null;
-            if (accepted != null) {
-                SimOutput.print(out, accepted.line());
-            }
-            // Nobody claims that an open finding is fixed, so its replay owes no evidence.
-            boolean isOpen = isFolder && isAccepted && result.outcome().isInconclusive();
-            worst =
-                    Comparators.max(
-                            worst, accepted != null || isOpen ? Outcome.VALID : result.outcome());
-            if (wasStopped) {
-                return Comparators.max(worst, Outcome.UNKNOWN).exitStatus();
+            if (wasStopped && !name.equals(kept.byName().lastKey())) {
+                SimOutput.print(
+                        out,
+                        "NOT ENOUGH EVIDENCE: the other findings got no time; raise --deadline.");
+                return record.exitStatus();
             }
         }
-        return worst.exitStatus();
-    }
-
-    /** Returns null unless acceptances cover all that the replay has shown. */
-    private static @Nullable AcceptedFinding covering(KeptFindings kept, ReplayResult result)
-            throws IOException {
-        AcceptedFinding accepted = null;
-        for (ReplayRun failed :
-                Stream.of(result.other(), result.shown()).filter(Objects::nonNull).toList()) {
-            RunResult saved = failed.saved();
-            accepted = saved == null ? null : kept.covering(saved.folder());
-            if (accepted == null) {
-                return null;
-            }
-        }
-        return accepted;
+        record.end();
+        return record.exitStatus();
     }
 
     @Override
     int run(ReplayTarget target) throws IOException, InterruptedException {
-        Subject subject = target.subject();
-        SavedFailure source = target.source();
-        ReplayOptions options = target.options(histories.root(), budget);
-        PrintWriter words = histories.json() ? histories.err() : histories.out();
-        if (!events.show(target, words)) {
-            SimOutput.print(
-                    words,
-                    ReplayResult.Kind.DIVERGED.heading() + ": two runs of this test case differ.");
-            return ExitStatus.UNKNOWN;
-        }
         if (debug.isWanted()) {
-            return debug.run(subject, source, options, spec.commandLine());
+            return showsEvents(target)
+                    ? debug.run(
+                            target.subject(),
+                            target.source(),
+                            target.options(histories.root(), budget),
+                            spec.commandLine())
+                    : record.exitStatus();
+        }
+        var _ = replay(target, ProjectFindings.read(histories.root()), false);
+        record.end();
+        return record.exitStatus();
+    }
+
+    /** Returns false if two runs of the test case differ. */
+    private boolean showsEvents(ReplayTarget target) throws IOException, InterruptedException {
+        PrintWriter words = histories.json() ? histories.err() : histories.out();
+        if (events.show(target, words)) {
+            return true;
+        }
+        record.add(Outcome.UNKNOWN, "");
+        SimOutput.print(
+                words,
+                ReplayResult.Kind.DIVERGED.heading() + ": two runs of this test case differ.");
+        return false;
+    }
+
+    /** Returns null if the replay has not come to the end of its first run. */
+    private @Nullable ReplayResult replay(
+            ReplayTarget target, KeptFindings kept, boolean acceptsOwn)
+            throws IOException, InterruptedException {
+        ReplayOptions options = target.options(histories.root(), budget);
+        if (!showsEvents(target)) {
+            return null;
         }
         OutputForm form = form();
-        try (Stopping stop = new Stopping(session, () -> status)) {
+        var judging = new ReplayLauncher.Judging(record.part(), kept, acceptsOwn);
+        try (Stopping stop = new Stopping(session, record::exitStatus)) {
             ReplayResult result;
-
             BooleanSupplier isStopped = () -> stop.isRequested() || end.hasPassed();
             try (var console = new SearchConsole(spec.commandLine(), isStopped, form)) {
-                SavedSubject.notices(subject).forEach(console::tell);
-                result = ReplayLauncher.run(subject, source, options, console);
+                SavedSubject.notices(target.subject()).forEach(console::tell);
+                result =
+                        ReplayLauncher.run(
+                                target.subject(), target.source(), options, console, judging);
             }
-            status = result.outcome().exitStatus();
-            lastResult = result;
             wasStopped = isStopped.getAsBoolean();
-            new ReplayOutput(new TestOutput(spec.commandLine(), session, form), result).print();
+            if (result != null) {
+                new ReplayOutput(new TestOutput(spec.commandLine(), session, form), result).print();
+            }
+            return result;
         }
-        return status;
     }
 
     private int replaySession(Path file) throws IOException, InterruptedException {
@@ -195,6 +202,8 @@ public final class ReplayCommand extends SavedFailureCommand {
                 new SessionReplay(events.prints, events.checks)
                         .play(file, nodes.given(), consent, histories.out());
         SimOutput.print(histories.out(), ending.lastLine());
-        return ending.outcome().exitStatus();
+        record.add(ending.outcome(), "");
+        record.end();
+        return record.exitStatus();
     }
 }

@@ -27,12 +27,14 @@ record ReplayOutput(TestOutput printer, ReplayResult result) {
         PrintWriter out = printer.command().getOut();
         if (printer.form() == OutputForm.JSON) {
             printer.printCaveats(words.details());
+            words.waysOn().forEach(printer::tell);
             printer.tell(words.lastLine());
             SimOutput.print(out, json().toString());
             return;
         }
         printChiefRun(out);
         printer.printCaveats(words.details());
+        words.waysOn().forEach(out::println);
         SimOutput.print(out, words.lastLine());
     }
 
@@ -74,6 +76,9 @@ record ReplayOutput(TestOutput printer, ReplayResult result) {
         json.put("verdict", result.outcome().label()).put("result", result.kind().label());
         json.set("replay", JsonMapper.shared().valueToTree(result.figures()));
 
+        if (!result.accepted().isEmpty()) {
+            json.putPOJO("accepted", result.accepted());
+        }
         FindingSignature finding = result.chiefFinding();
         Path folder = saved == null ? Path.of("") : saved.folder();
 

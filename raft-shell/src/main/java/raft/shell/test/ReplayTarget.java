@@ -8,21 +8,29 @@ import picocli.CommandLine.Option;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.faults.Promise;
 import raft.harness.plan.NodeImplementation;
+import raft.harness.plan.RequestedSettings;
+import raft.harness.plan.SavedTestSettings;
+import raft.harness.plan.Scenario;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.replay.ReplayOptions;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.ScenarioFile;
+import raft.harness.workload.Workloads;
 import raft.shell.command.Consent;
 import raft.shell.live.UsageException;
 import raft.shell.subject.ProjectFile;
 import raft.shell.subject.SavedSubject;
 import raft.shell.subject.SubjectOptions;
+import raft.shell.subject.WaiveOption;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A saved failure, and the nodes on which a command plays it again. */
 record ReplayTarget(SavedFailure source, Subject subject) {
@@ -36,6 +44,10 @@ record ReplayTarget(SavedFailure source, Subject subject) {
                 names = {"--nodes", "--size"},
                 converter = MaelstromOptions.Nodes.Reader.class)
         MaelstromOptions.@Nullable Nodes nodes;
+    }
+
+    private static final class Waivers {
+        @Mixin WaiveOption waive = new WaiveOption();
     }
 
     /**
@@ -86,17 +98,48 @@ record ReplayTarget(SavedFailure source, Subject subject) {
      */
     ReplayOptions options(Path root, @Nullable Duration budget) {
         ProjectOptions project = new ProjectOptions();
-        if (source.run() == null && source.scenarioFile() == null) {
+        boolean isCopy = source.run() == null && source.scenarioFile() == null;
+        if (isCopy) {
             ProjectFile.fill(project);
         }
         MaelstromOptions maelstrom = new MaelstromOptions();
         int nodes = project.nodes == null ? 0 : maelstrom.settleNodes(project.nodes);
+        RequestedSettings asked = project.load.asked(maelstrom, Math.max(1, nodes));
         return new ReplayOptions(
                 root,
                 OneTest.context(subject),
                 budget,
-                project.load.asked(maelstrom, Math.max(1, nodes)),
+                isCopy ? asked : asked.waiving(waiversOfProject()),
                 nodes,
                 project.time.mode);
+    }
+
+    /**
+     * Returns the waivers in raft.options that set other findings aside. Those that only rule out
+     * faults do not apply, because a replay needs the saved faults.
+     */
+    private Set<Promise> waiversOfProject() {
+        if (SavedSubject.optionsFileOf(subject.choice()) == null) {
+            return Set.of();
+        }
+        var project = new Waivers();
+        ProjectFile.fill(project);
+        SavedTestSettings test = source.settings();
+        String workload =
+                test != null
+                        ? test.workload()
+                        : source.scenarios().isEmpty()
+                                ? Scenario.REGISTER
+                                : source.scenario().workload();
+        boolean hasRegisters =
+                RequestedSettings.whyNotWaived(
+                                Set.of(Promise.FRESH_READS),
+                                Workloads.parse(workload).make(1, 1, 1))
+                        .isEmpty();
+        return project.waive.waived().stream()
+                .filter(promise ->
+                        promise == Promise.PROGRESS
+                                || (promise == Promise.FRESH_READS && hasRegisters))
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

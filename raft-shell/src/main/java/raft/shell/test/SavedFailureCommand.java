@@ -7,6 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.harness.judge.Outcome;
 import raft.harness.plan.Seed;
 import raft.harness.search.SavedFailure;
 import raft.harness.subject.Choice;
@@ -87,7 +88,7 @@ abstract class SavedFailureCommand implements Callable<Integer>, InSession {
     private int run(Seed seed, Choice simulated) throws IOException, InterruptedException {
         if (seed.isOfOtherSimulation()) {
             SimOutput.note(histories.err(), seed.otherRun());
-            return ExitStatus.UNKNOWN;
+            return ExitStatus.of(Outcome.UNKNOWN);
         }
         boolean isOfProject = nodes.given() == null && !simulated.isOwnNode();
         return run(seedOptions.target(seed.number(), simulated, isOfProject, histories.root()));

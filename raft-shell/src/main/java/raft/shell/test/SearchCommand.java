@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.ClusterKind;
 import raft.harness.faults.Promise;
+import raft.harness.judge.CommandRecord;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Deadline;
@@ -25,7 +26,7 @@ import raft.harness.subject.Subjects;
 import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterOption;
-import raft.shell.command.ExitStatus;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
@@ -60,7 +61,7 @@ import java.util.stream.Stream;
             "  ./raft search --count 1000000 --on swarm     all machines of a Docker Swarm"
         })
 public final class SearchCommand
-        implements Callable<Integer>, OptionGroups, InSession, ProjectFile.User {
+        implements HasVerdict, Callable<Integer>, OptionGroups, InSession, ProjectFile.User {
     @Option(
             names = "--count",
             paramLabel = "N",
@@ -180,7 +181,7 @@ public final class SearchCommand
     private CommandSpec spec;
 
     private @Nullable Session session;
-    private volatile int status = ExitStatus.FAILURE;
+    private final CommandRecord record = new CommandRecord();
     private String fromFile = "";
 
     @Override
@@ -191,6 +192,11 @@ public final class SearchCommand
     @Override
     public void tookOptions(String line) {
         fromFile = line;
+    }
+
+    @Override
+    public CommandRecord record() {
+        return record;
     }
 
     @Override
@@ -219,13 +225,13 @@ public final class SearchCommand
         // A nightly run ends its search with SIGTERM, and still needs the results.
         try (Stopping stop =
                 continues
-                        ? new Stopping(session, () -> status)
-                        : Stopping.of(subject, session, command.getErr(), () -> status)) {
+                        ? new Stopping(session, record::exitStatus)
+                        : Stopping.of(subject, session, command.getErr(), record::exitStatus)) {
             SearchResult result;
             try (var console =
                     new SearchConsole(
                             command, () -> stop.isRequested() || end.hasPassed(), output)) {
-                result = Search.run(subject, options, console);
+                result = Search.run(subject, options, console, record);
             }
             if (isGiven("--print-results")) {
                 result.folder().findings().packRuns();
@@ -323,7 +329,7 @@ public final class SearchCommand
     }
 
     private int merge(Path root, ShardFolders parts) throws IOException {
-        SearchResult merged = CampaignFolder.merge(root, parts);
+        SearchResult merged = CampaignFolder.merge(root, parts, record);
         if (output == OutputForm.TEXT) {
             merged.folder()
                     .findings()
@@ -334,7 +340,7 @@ public final class SearchCommand
     }
 
     private int conclude(SearchResult result) throws IOException {
-        status = result.outcome().exitStatus();
+
         CommandLine command = spec.commandLine();
         boolean hasLimit =
                 count != null || !budget().isZero() || shards.failFast || !shards.isLocal();
@@ -345,7 +351,7 @@ public final class SearchCommand
         } else {
             SimOutput.pointToRemedies(command.getOut(), result.outcome());
         }
-        return status;
+        return record.exitStatus();
     }
 
     private void require(boolean holds, String words) {

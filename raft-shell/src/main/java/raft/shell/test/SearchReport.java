@@ -16,14 +16,14 @@ import raft.harness.plan.coverage.Sometimes;
 import raft.harness.plan.episodes.PlayedEpisodeTally;
 import raft.harness.plan.episodes.SnapshotThresholdEstimator;
 import raft.harness.search.CampaignFolder;
+import raft.harness.search.Finding;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFinding;
+import raft.harness.search.SearchEvidence;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchTotals;
-import raft.harness.search.SearchVerdict;
 import raft.harness.search.WarmSearchResults;
 import raft.harness.search.engine.MissedGoalExplainer;
-import raft.harness.search.shards.ShardFolders;
 import raft.harness.support.files.ShellWords;
 import raft.harness.support.text.Plural;
 import raft.shell.view.TerminalSize;
@@ -45,17 +45,13 @@ final class SearchReport {
     /** Fewer episodes or runs say nothing about the next ones. */
     private static final int TURNS_FOR_OUTLOOK = 50;
 
+    private static final int SHORTFALLS_MAX = 8;
+
     private SearchReport() {}
 
-    private static String words(WarmSearchResults.Unconfirmed one) {
-        return "Not counted: "
-                + one.suspicion().kind().words()
-                + " with fast clocks, "
-                + (one.wasTried()
-                        ? "which did not happen again at normal speed"
-                        : "which the search had no time to confirm at normal speed; give it more")
-                + ". Its run: "
-                + ShortPath.of(one.suspicion().run().folder());
+    private static String words(Finding refuted) {
+        return "Not counted: %s, which did not happen again at normal speed. Its run: %s"
+                .formatted(refuted.kind().words(), ShortPath.of(refuted.run().folder()));
     }
 
     private static String words(RunResult failure) {
@@ -107,7 +103,9 @@ final class SearchReport {
         List<String> lines = new ArrayList<>();
 
         clusters.failures().forEach(run -> lines.add(words(run)));
-        clusters.unconfirmed().forEach(one -> lines.add(words(one)));
+        clusters.unconfirmed().stream()
+                .filter(WarmSearchResults.Unconfirmed::isRefuted)
+                .forEach(one -> lines.add(words(one.suspicion())));
         lines.addAll(coverage(result));
         Coverage coverage = result.totals().coverage();
         if (clusters.statistics().lacksSnapshots()
@@ -118,35 +116,62 @@ final class SearchReport {
                     "A node missed %d writes, and the lab saw no snapshot. If your Raft has snapshots, lower their threshold to about 50 entries."
                             .formatted(SnapshotThresholdEstimator.MAX));
         }
-        SearchVerdict verdict = clusters.verdict();
-        if (verdict.isInconclusive() && !clusters.runs().isEmpty()) {
+        SearchEvidence evidence = clusters.evidence();
+        if (!evidence.isEnough()
+                && result.outcome() != Outcome.VIOLATION
+                && !clusters.runs().isEmpty()) {
             RunResult run = clusters.runs().getFirst();
             lines.addAll(NodeStartupOutput.of(run.folder()).lines(run.results().reasons()));
         }
-        if (!verdict.caveat().isEmpty()) {
-            lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
+        if (evidence.isEnough()
+                && !evidence.caveat().isEmpty()
+                && result.outcome() == Outcome.VALID) {
+            lines.add("Warning: " + evidence.caveat());
         }
+        lines.addAll(shortfalls(result));
+        lines.addAll(clusters.gaps());
         lines.addAll(gaps(result));
         lines.add(
-                summary(clusters)
+                summary(result.outcome(), clusters)
                         + suspicions(clusters)
                         + outlook(result.episodes(), result.totals().coverage(), "fault sequence"));
         return lines;
     }
 
+    /** Returns what keeps a search without a finding from being valid. */
+    private static List<String> shortfalls(SearchResult result) {
+        WarmSearchResults clusters = result.clusters();
+        boolean hasFinding =
+                clusters == null
+                        ? result.totals().failureCount() > 0
+                        : !clusters.findings().isEmpty();
+        return result.record().objections().stream()
+                .filter(one ->
+                        !one.words().isEmpty()
+                                && (!hasFinding
+                                        || (clusters == null
+                                                && one.outcome() != Outcome.VIOLATION)))
+                // A failed cluster has a line of its own.
+                .filter(one -> clusters == null || one.outcome() != Outcome.ERROR)
+                .limit(SHORTFALLS_MAX)
+                .map(one ->
+                        (one.outcome() == Outcome.INSUFFICIENT_EVIDENCE
+                                        ? "NOT ENOUGH"
+                                        : one.outcome().heading())
+                                + ": "
+                                + one.words())
+                .toList();
+    }
+
     private static List<String> endOfSeeds(SearchResult result) {
         List<String> lines = new ArrayList<>(coverage(result));
-        if (result.lacksSituations()) {
-            lines.add(
-                    "some situations never occurred, although this many seeds should reach all of"
-                            + " them");
-        }
-        if (!result.missing().isEmpty()) {
-            lines.add(ShardFolders.words(result.missing()));
-        }
+        lines.addAll(shortfalls(result));
         lines.addAll(gaps(result));
         lines.add(
-                result.totals().words()
+                (result.outcome() == Outcome.VALID || result.totals().failureCount() > 0
+                                ? ""
+                                : result.outcome().heading() + ": ")
+                        + result.totals().words()
                         + (result.accepted().isEmpty() ? "" : ", besides the accepted findings"));
         return lines;
     }
@@ -171,17 +196,13 @@ final class SearchReport {
                     search.workload() == null
                             ? ""
                             : " --workload " + ShellWords.quoted(search.workload());
-            out.println(
-                    "NOT ENOUGH EVIDENCE: no "
-                            + String.join(" or ", result.neverSucceeded())
-                            + " succeeded in any run.");
+
             out.println("Run more seeds, or find the cause in a run without faults:");
             out.println(
                     "  "
                             + ShellWords.lab("test --faults none")
                             + workload
                             + search.nodes().words());
-            SimOutput.pointToRemedies(out, Outcome.INSUFFICIENT_EVIDENCE);
         }
         out.println("Saved in " + ShortPath.of(result.folder().path()));
         String outlook = outlook(result.episodes(), result.totals().coverage(), "run").strip();
@@ -206,6 +227,9 @@ final class SearchReport {
                         .putPOJO("accepted", result.accepted())
                         .put("seeds", totals.seedCount())
                         .put("seconds", totals.seconds())
+                        .putPOJO(
+                                "reasons",
+                                findings.isEmpty() ? result.record().reasons() : List.of())
                         .putPOJO("provenFaults", totals.provenFaults())
                         .putPOJO(
                                 "situations",
@@ -223,14 +247,19 @@ final class SearchReport {
     }
 
     /** Returns the verdict of a search, in one line. */
-    private static String summary(WarmSearchResults totals) {
+    private static String summary(Outcome outcome, WarmSearchResults totals) {
         int count = totals.findings().size();
         String verdict =
-                switch (totals.verdict().outcome()) {
+                switch (outcome) {
                     case VIOLATION -> "VIOLATION: " + Plural.of(count, "finding");
                     case VALID ->
                             totals.accepted().isEmpty() ? "No violation" : "Only accepted findings";
-                    default -> "NOT ENOUGH EVIDENCE: nothing was found";
+                    case ERROR -> "ERROR: a cluster failed, and the others found nothing";
+                    case UNKNOWN -> "UNKNOWN: nothing certain was found";
+                    case INSUFFICIENT_EVIDENCE ->
+                            "NOT ENOUGH EVIDENCE: nothing "
+                                    + (totals.accepted().isEmpty() ? "" : "new ")
+                                    + "was found";
                 };
         long changes = totals.statistics().leaderCount();
         return String.format(

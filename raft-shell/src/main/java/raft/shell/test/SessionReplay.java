@@ -45,7 +45,11 @@ public record SessionReplay(boolean events, boolean check) {
                 return ReplayResult.Kind.CAME_BACK.heading() + ": the session has a violation.";
             }
             return isSame
-                    ? ReplayResult.Kind.NOT_SHOWN.heading() + ": the session has no violation."
+                    ? (outcome == Outcome.VALID
+                                            ? ReplayResult.Kind.PASSED
+                                            : ReplayResult.Kind.NOT_SHOWN)
+                                    .heading()
+                            + ": the session has no violation."
                     : ReplayResult.Kind.DIVERGED.heading() + ": this is not the original session.";
         }
     }

@@ -14,7 +14,7 @@ import raft.harness.cluster.ClusterKind;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
-import raft.harness.explain.report.SideBySideRunResults;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.RequestedSettings;
@@ -34,7 +34,7 @@ import raft.harness.subject.Subjects;
 import raft.harness.workload.Workloads;
 import raft.shell.command.ClusterOption;
 import raft.shell.command.DurationOption;
-import raft.shell.command.ExitStatus;
+import raft.shell.command.HasVerdict;
 import raft.shell.command.HelpTopics;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** {@code ./raft test}: one run, from parameters to verdict. */
@@ -77,7 +78,7 @@ import java.util.stream.Stream;
             "'raft help workloads' and 'raft help faults' list the choices."
         })
 public final class TestCommand
-        implements Callable<Integer>, InSession, OptionGroups, ProjectFile.User {
+        implements HasVerdict, Callable<Integer>, InSession, OptionGroups, ProjectFile.User {
     private static final MaelstromOptions.Nodes USUAL_NODES =
             new MaelstromOptions.Nodes(5, List.of());
 
@@ -150,7 +151,7 @@ public final class TestCommand
     private boolean isLastTest;
 
     private KeptFindings kept = KeptFindings.NONE;
-    private volatile int status = ExitStatus.FAILURE;
+    private final CommandRecord record = new CommandRecord();
 
     @Override
     public void enter(Session entered) {
@@ -163,30 +164,34 @@ public final class TestCommand
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public CommandRecord record() {
+        return record;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
         if (!fromFile.isEmpty()) {
             tell(fromFile);
         }
-        try {
-            TestRequest request = request();
-            kept = ProjectFindings.read(root());
-            if (request.program() != null && programs.checksChapter()) {
-                Course.Failure failure = request.program().checkChapter(this::tell);
-                if (failure == null || failure.scenario() == null) {
-                    return failure == null ? ExitStatus.VALID : ExitStatus.VIOLATION;
-                }
-                // The run that failed is repeated, with a report.
-                tell("");
-                request = request.repeating(failure.scenario());
+        TestRequest request = request();
+        kept = ProjectFindings.read(root());
+        if (request.program() != null && programs.checksChapter()) {
+            Course.Failure failure = request.program().checkChapter(this::tell);
+            if (failure != null) {
+                record.add(Outcome.VIOLATION, "");
             }
-            try (Stopping stop = new Stopping(session, () -> status)) {
-                runAll(request, stop);
+            if (failure == null || failure.scenario() == null) {
+                record.end();
+                return record.exitStatus();
             }
-        } catch (IOException e) {
-            spec.commandLine().getErr().println("raft: " + e.getMessage());
-            status = ExitStatus.FAILURE;
+            // The run that failed is repeated, with a report.
+            tell("");
+            request = request.repeating(failure.scenario());
         }
-        return status;
+        try (Stopping stop = new Stopping(session, record::exitStatus)) {
+            runAll(request, stop);
+        }
+        return record.exitStatus();
     }
 
     /** Checks the options, and returns what they ask for. */
@@ -285,28 +290,32 @@ public final class TestCommand
                 tell((done == 0 ? "" : "\n") + "test " + (done + 1) + " of " + testCount);
             }
             isLastTest = done + 1 == testCount;
-            status = ExitStatus.FAILURE;
             OneTest test = plan(request, firstSeed + done);
-            Results results = run(test, stop);
-            ReplayMetadataSaver.keepOfTest(
-                    test.request.subject(),
-                    results,
-                    done == 0 ? FailureRate.UNKNOWN : new FailureRate(1, done + 1));
+            CommandRecord own = record.part();
+            Results results =
+                    judge(
+                            test,
+                            own.part(),
+                            done == 0 ? FailureRate.UNKNOWN : new FailureRate(1, done + 1),
+                            stop);
             if (against != null && !stop.isRequested()) {
-                results = compare(test, results, against, stop);
+                compare(test, results, against, own.part(), stop);
+            }
+            if (against == null || !stop.isRequested()) {
+                own.end();
             }
             if (output == OutputForm.TEXT) {
-                SimOutput.pointToRemedies(
-                        spec.commandLine().getOut(), Outcome.of(results.verdict()));
+                SimOutput.pointToRemedies(spec.commandLine().getOut(), own.outcome());
             }
-            if (status != ExitStatus.VALID) {
+            if (own.outcome() != Outcome.VALID) {
                 return;
             }
             if (stop.isRequested() && !isLastTest) {
-                throw new IOException(
-                        "interrupted after " + (done + 1) + " of " + testCount + " tests");
+                tell("raft: interrupted after " + (done + 1) + " of " + testCount + " tests");
+                return;
             }
         }
+        record.end();
         if (request.asked().faults().planFile() != null) {
             printer().printPassesOfPlan(testCount);
         }
@@ -359,70 +368,97 @@ public final class TestCommand
         }
     }
 
-    /**
-     * Repeats a run with another system or image, and prints both results in one table. Returns the
-     * worse one.
-     */
-    private Results compare(OneTest test, Results first, String other, Stopping stop)
+    /** Repeats a run with another system or image, and prints both results in one table. */
+    private void compare(
+            OneTest test, Results first, String other, CommandRecord own, Stopping stop)
             throws IOException, InterruptedException {
         Choice choice = test.request.subject().choice();
         TestRequest again =
                 test.request
                         .with(inChosenTime(SubjectOptions.subject(choice.against(other))))
                         .withPlanFile(Path.of(first.run()).resolve(SavedRun.PLAN));
-        Results second = run(plan(again, test.settings.seed()), stop);
-        Results worse = SideBySideRunResults.worse(first, second);
-        status = ExitStatus.of(worse.verdict());
+        Results second = judge(plan(again, test.settings.seed()), own, FailureRate.UNKNOWN, stop);
         printer()
                 .compare(
                         String.valueOf(choice.image() == null ? choice.system() : choice.image()),
                         first,
                         other,
                         second);
-        return worse;
     }
 
-    /** Runs the test once. Prints and returns its results. */
-    private Results run(OneTest test, Stopping stop) throws IOException, InterruptedException {
-        Path root = root();
-        // Only a long storm that the user has not asked for by name leaves room for more clusters.
-        boolean leavesRoom =
-                !time.demandsVirtual()
-                        && test.settings.isUnaskedStorm()
-                        && test.settings.time().toSeconds() >= 30;
-        Results results =
-                !leavesRoom || testCount > 1
-                        ? test.run(root, checkTime, this::tell, stop, () -> false)
-                        : runBesideOthers(test, root, stop);
+    /**
+     * Runs a test until it has a verdict, and prints that. Returns the results of its last run.
+     *
+     * @param rate how often the tests of this command have failed, if this one does
+     */
+    private Results judge(OneTest test, CommandRecord own, FailureRate rate, Stopping stop)
+            throws IOException, InterruptedException {
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
-        status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        AcceptedFinding accepted =
-                status == ExitStatus.VIOLATION && !programs.checksChapter() && !isReplay(test)
-                        ? kept.covering(Path.of(results.run()))
-                        : null;
-        printer().print(test, results, status, isLastTest, accepted);
-        if (status == ExitStatus.VIOLATION) {
-            printer()
-                    .printCaveats(
-                            Stream.of(
-                                            accepted == null
-                                                    ? kept.remark(Path.of(results.run()))
-                                                    : accepted.line())
-                                    .filter(line -> !line.isEmpty())
-                                    .toList());
-        }
-        printer().printAboutPlan(test.settings.asked().faults(), results);
-        if (status == ExitStatus.VALID
+        KeptFindings acceptances =
+                programs.checksChapter() || isReplay(test) ? KeptFindings.NONE : kept;
+        var runner =
+                new TestAttempts.Runner() {
+                    @Override
+                    public Results run(OneTest one, Consumer<Results> seen)
+                            throws IOException, InterruptedException {
+                        Results results = runOnce(one, stop);
+                        seen.accept(results);
+                        ReplayMetadataSaver.keepOfTest(one.request.subject(), results, rate);
+                        print(one, results, acceptances);
+                        return results;
+                    }
+
+                    @Override
+                    public void tell(String line) {
+                        TestCommand.this.tell(line);
+                    }
+
+                    @Override
+                    public boolean isStopped() {
+                        return stop.isRequested();
+                    }
+                };
+        var attempts = new TestAttempts(runner, acceptances, own);
+        Results last = attempts.run(test);
+        if (own.outcome() == Outcome.VALID
                 && test.request.subject().mode().runsInMemory()
                 && seed != null
                 && seed.isOfOtherSimulation()) {
             tell(seed.otherRun());
-            status = ExitStatus.UNKNOWN;
+            own.add(Outcome.UNKNOWN, "");
         }
-        if (accepted != null) {
-            status = ExitStatus.VALID;
+        printer().printVerdict(last, own.outcome(), attempts.accepted());
+        return last;
+    }
+
+    private Results runOnce(OneTest test, Stopping stop) throws IOException, InterruptedException {
+        Path root = root();
+        // Only a long storm that the user has not asked for by name leaves room for more clusters.
+        // The first violation ends them all, so it must not be an accepted one.
+        boolean leavesRoom =
+                !time.demandsVirtual()
+                        && test.settings.isUnaskedStorm()
+                        && test.settings.time().toSeconds() >= 30
+                        && kept.acceptances().isEmpty();
+        return !leavesRoom || testCount > 1
+                ? test.run(root, checkTime, this::tell, stop, () -> false)
+                : runBesideOthers(test, root, stop);
+    }
+
+    private void print(OneTest test, Results results, KeptFindings acceptances) throws IOException {
+        Outcome outcome =
+                programs.checksChapter() ? Outcome.VIOLATION : Outcome.of(results.verdict());
+        printer().print(test, results, outcome, isLastTest);
+        if (outcome == Outcome.VIOLATION) {
+            Path run = Path.of(results.run());
+            AcceptedFinding accepted = acceptances.covering(run);
+            printer()
+                    .printCaveats(
+                            Stream.of(accepted == null ? kept.remark(run) : accepted.line())
+                                    .filter(line -> !line.isEmpty())
+                                    .toList());
         }
-        return results;
+        printer().printAboutPlan(test.settings.asked().faults(), results);
     }
 
     /** Whoever plays the plan of a finding asks whether it still shows. */

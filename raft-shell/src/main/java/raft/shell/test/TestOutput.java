@@ -29,7 +29,6 @@ import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.subject.Subject;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.ShellWords;
-import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 import raft.shell.live.Session;
 import raft.shell.subject.SavedSubject;
@@ -118,25 +117,36 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
     }
 
     /**
-     * @param status the exit status that the run leads to
+     * Prints the end of a test, after all its runs. Without accepted findings, its last run has
+     * said it all.
      */
-    void print(
-            OneTest test,
-            Results results,
-            int status,
-            boolean isLastTest,
-            @Nullable AcceptedFinding accepted) {
+    void printVerdict(Results last, Outcome outcome, List<AcceptedFinding> accepted) {
+        if (form == OutputForm.JSON) {
+            ObjectNode json = json(last).put("verdict", outcome.label());
+            if (!accepted.isEmpty() && outcome != Outcome.VIOLATION) {
+                json.putPOJO("accepted", accepted.getFirst());
+            }
+            SimOutput.print(command.getOut(), json.toString());
+        } else if (outcome != Outcome.of(last.verdict())) {
+            String reason =
+                    switch (outcome) {
+                        case VALID -> "the test found only accepted findings.";
+                        case INSUFFICIENT_EVIDENCE ->
+                                "accepted findings have cut every run short; fix or waive them.";
+                        case UNKNOWN, ERROR, VIOLATION ->
+                                "the test has no certain verdict; run it again.";
+                    };
+            printCaveats(List.of(outcome.heading() + ": " + reason));
+        }
+    }
+
+    /** Prints one run as text. */
+    void print(OneTest test, Results results, Outcome outcome, boolean isLastTest) {
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
-        if (form == OutputForm.JSON) {
-            ObjectNode json = json(results);
-            if (accepted != null) {
-                json.putPOJO("accepted", accepted);
-            }
-            out.println(json);
-        } else {
+        if (form == OutputForm.TEXT) {
             boolean listsGoals =
-                    status == ExitStatus.VALID
+                    outcome == Outcome.VALID
                             && program != null
                             && test.settings.members().size() > 1
                             && !results.faults().isEmpty();
@@ -144,7 +154,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
             ProgramAdvice advice =
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
-            if (status == ExitStatus.VIOLATION) {
+            if (outcome == Outcome.VIOLATION) {
                 if (!test.request.subject().choice().isOwnNode()
                         && (test.request.subject().mode().runsInMemory()
                                 || !results.faults().isEmpty())) {
@@ -168,7 +178,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                 coverageLines(test, results).forEach(out::println);
             }
             String more =
-                    status == ExitStatus.VALID && isLastTest && advice != null
+                    outcome == Outcome.VALID && isLastTest && advice != null
                             ? advice.searchMore(results)
                             : "";
             if (!more.isEmpty()) {
@@ -183,7 +193,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                     && results.operations() > 0
                     && test.settings.plan() == null) {
                 out.println(
-                        (status == ExitStatus.VIOLATION
+                        (outcome == Outcome.VIOLATION
                                         ? "To look for more: "
                                         : "One run proves little. Search more: ")
                                 + searchCommand(subject, test.settings));

@@ -5,6 +5,7 @@ import com.google.common.collect.Multiset;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.ImpossibleRequestException;
 import raft.harness.system.Operator;
 
 import tools.jackson.databind.JsonNode;
@@ -138,8 +139,10 @@ final class ClientOperator implements Operator, AutoCloseable {
             boolean isDone = answer.path("type").asString("").equals(type + "_ok");
             isKept = mayServeAgain(via, isDone) && keep(via, client);
             if (!isDone) {
-                throw new IOException(
-                        type + " failed: " + answer.path("text").asString(answer.toString()));
+                String words = type + " failed: " + answer.path("text").asString(answer.toString());
+                throw answer.path("code").asInt(0) == JsonOperations.NOT_SUPPORTED
+                        ? new ImpossibleRequestException(words)
+                        : new IOException(words);
             }
             return answer;
         } finally {

@@ -7,6 +7,7 @@ import raft.client.Member;
 import raft.client.Request;
 import raft.client.Result;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.ImpossibleRequestException;
 import raft.harness.system.Operator;
 
 import java.io.IOException;

@@ -38,6 +38,7 @@ public final class OlderResults {
     public static void upgrade(ObjectNode results, Path history) {
         addBrokenRules(results);
         renameOptions(results);
+        correctUnfinishedCheck(results);
         for (JsonNode broken : results.path("brokenRules")) {
             if (broken instanceof ObjectNode rule && !rule.has("finding")) {
                 rule.put("finding", finding(rule));
@@ -65,6 +66,13 @@ public final class OlderResults {
                     repeat.replace(" --operation-timeout ", " --timeout ")
                             .replace(" --time ", " --time-limit ")
                             .replace(" --plant ", " --bug "));
+        }
+    }
+
+    /** Up to version 0.5.0, a check of transactions that ran out of time counted as valid. */
+    private static void correctUnfinishedCheck(ObjectNode results) {
+        if (results.remove("incomplete") != null) {
+            results.put("verdict", Outcome.UNKNOWN.label());
         }
     }
 

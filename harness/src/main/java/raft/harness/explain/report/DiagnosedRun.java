@@ -1,5 +1,7 @@
 package raft.harness.explain.report;
 
+import com.google.common.collect.Lists;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
@@ -22,6 +24,7 @@ import raft.harness.explain.why.ObservedRole;
 import raft.harness.explain.why.RecordedFacts;
 import raft.harness.explain.why.ReplayExperiment;
 import raft.harness.explain.why.SentMessage;
+import raft.harness.explain.why.StaleReader;
 import raft.harness.explain.why.TriggeringEvent;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
@@ -52,13 +55,15 @@ import java.util.stream.Stream;
  * @param example the operations that show a wrong answer, or null
  * @param breakpoint where a replay in virtual time should take a stack, or null
  * @param trigger where a debugger should stop, or null
+ * @param readers the roles of the nodes that gave wrong answers
  */
 public record DiagnosedRun(
         Diagnosis diagnosis,
         List<DetectedFailure> failures,
         @Nullable Counterexample example,
         @Nullable Breakpoint breakpoint,
-        @Nullable TriggeringEvent trigger) {
+        @Nullable TriggeringEvent trigger,
+        Set<StaleReader> readers) {
     /** About what an event or a message takes in memory, with all that is derived from it. */
     private static final long ITEM_BYTES = 2_000;
 
@@ -89,8 +94,8 @@ public record DiagnosedRun(
         if (failures.isEmpty()) {
             return null;
         }
-        FailureDiagnoser diagnosisBuilder =
-                new FailureDiagnoser(facts(run, history, header, example, failures));
+        RecordedFacts facts = facts(run, history, header, example, failures);
+        FailureDiagnoser diagnosisBuilder = new FailureDiagnoser(facts);
         DetectedFailure first = diagnosisBuilder.failure();
         List<DetectedFailure> ordered = new ArrayList<>(List.of(first));
         failures.stream()
@@ -107,7 +112,9 @@ public record DiagnosedRun(
                         ? example.instead(first, diagnosisBuilder.events(), history)
                         : example,
                 diagnosisBuilder.breakpoint(run.beginUtcNanos()),
-                diagnosisBuilder.trigger());
+                diagnosisBuilder.trigger(),
+                StaleReader.of(
+                        facts.roles(), Lists.transform(facts.wrongAnswers(), WrongAnswer::first)));
     }
 
     /**

@@ -38,7 +38,7 @@ public final class Html {
             case "unknown" -> "Unknown";
             case "insufficient-evidence" -> "Not enough evidence";
             case "error" -> "Error";
-            case RunSummary.INCOMPLETE -> "Check incomplete";
+
             case RunSummary.UNFINISHED -> "Unfinished";
             case RunSummary.UNREADABLE -> "Unreadable";
             default -> verdict;

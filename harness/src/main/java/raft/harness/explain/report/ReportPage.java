@@ -246,12 +246,8 @@ public final class ReportPage {
         return run.isFinished() ? run.results().verdict() : RunSummary.UNFINISHED;
     }
 
-    private String shownVerdict() {
-        return run.results().isIncomplete() ? RunSummary.INCOMPLETE : verdictLabel();
-    }
-
     private String plainVerdict() {
-        return Html.verdictName(shownVerdict()).toUpperCase(Locale.ROOT);
+        return Html.verdictName(verdictLabel()).toUpperCase(Locale.ROOT);
     }
 
     // ---- Parts of the page ----
@@ -284,7 +280,7 @@ public final class ReportPage {
         fact(out, "image", Strings.nullToEmpty(test.image()));
         fact(out, "system", Objects.requireNonNullElse(run.results().system(), ""));
         return out.append("</ul></div><div style=\"flex:0 0 auto\">")
-                .append(Html.verdict(shownVerdict(), false))
+                .append(Html.verdict(verdictLabel(), false))
                 .toString();
     }
 
@@ -380,9 +376,7 @@ public final class ReportPage {
             // Its store may never have made this promise, or its client may be wrong.
             return "The history is not " + results.promise();
         }
-        if (results.isIncomplete()) {
-            return "No anomaly found, but the history is not shown to be " + results.promise();
-        }
+
         return switch (verdictLabel()) {
             case "valid" ->
                     String.format(

@@ -1,7 +1,6 @@
 package raft.harness.explain.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +10,14 @@ import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -103,15 +104,37 @@ public record Results(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FindingSignature> signatures,
         FaultTotals provenFaults) {
 
-    /** Stands in place of "valid" if the check {@link #isIncomplete is incomplete}. */
-    public static final String NO_ANOMALY_FOUND = "no anomaly found";
+    /** Returns whether the final reads and writes have succeeded. */
+    public boolean hasFinalPhase() {
+        List<GateResult> last =
+                gates.stream().filter(gate -> Gate.isOfFinalPhase(gate.name)).toList();
+        return !last.isEmpty() && last.stream().allMatch(GateResult::passed);
+    }
 
-    /** Returns whether transactions count as valid although the checker has not decided them. */
-    @JsonProperty(value = "incomplete", access = JsonProperty.Access.READ_ONLY)
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-    public boolean isIncomplete() {
-        return Outcome.VALID.label().equals(verdict)
-                && Outcome.UNKNOWN.label().equals(linearizability);
+    /** Returns whether the checker has decided the history. */
+    public boolean hasCheckedHistory() {
+        return Set.of(Outcome.VALID.label(), Outcome.VIOLATION.label()).contains(linearizability);
+    }
+
+    /** Returns the outcome that the run would have without its violations. */
+    public Outcome withoutViolations() {
+        if (!verdict.equals(Outcome.VIOLATION.label())) {
+            return Outcome.of(verdict);
+        }
+        if (linearizability.equals(Outcome.UNKNOWN.label())) {
+            return Outcome.UNKNOWN;
+        }
+        if (!otherReasons().isEmpty()) {
+            return Outcome.ERROR;
+        }
+        return gates.stream().allMatch(GateResult::passed)
+                ? Outcome.VALID
+                : Outcome.INSUFFICIENT_EVIDENCE;
+    }
+
+    /** Returns whether its cluster has stalled in a way that a busy machine could explain. */
+    public boolean hasDoubtfulStall() {
+        return gates.stream().anyMatch(gate -> gate.name.equals(Gate.DOUBTFUL_STALL.name()));
     }
 
     /** Returns the indexes of an explanation's events, or null if there is no explanation. */

@@ -27,7 +27,6 @@ import java.util.Map;
  * @param stamp sizes and modification times of the run's files; a cached summary is valid until
  *     they change
  * @param verdict {@link Outcome#label}, or {@link #UNFINISHED} or {@link #UNREADABLE}
- * @param incomplete see {@link Results#isIncomplete}
  * @param started start time in UTC, for example "2026-11-24 02:19:12"
  * @param cluster the label of a {@link ClusterKind}
  * @param operations number of operations that clients started, -1 if unknown
@@ -43,7 +42,6 @@ public record RunSummary(
         String name,
         String stamp,
         String verdict,
-        boolean incomplete,
         String started,
         String cluster,
         int nodes,
@@ -60,13 +58,13 @@ public record RunSummary(
         String why,
         String repeat) {
 
+    /** Raise it if the same files get another summary. */
+    static final int VERSION = 2;
+
     private static final JsonFactory FACTORY = new JsonFactory();
 
     /** There are no results: the run is still in progress, or the harness was killed. */
     public static final String UNFINISHED = "unfinished";
-
-    /** What lists and pages show in place of "valid" if the check is incomplete. */
-    static final String INCOMPLETE = "incomplete";
 
     /** The workload of an entry that is a whole search. */
     public static final String SEARCH = "search";
@@ -109,7 +107,6 @@ public record RunSummary(
                     text(in, texts, "name"),
                     text(in, texts, "stamp"),
                     text(in, texts, "verdict"),
-                    Boolean.parseBoolean(text(in, texts, "incomplete")),
                     text(in, texts, "started"),
                     text(in, texts, "cluster"),
                     (int) number(in, texts, "nodes"),
@@ -150,11 +147,6 @@ public record RunSummary(
         } catch (NumberFormatException e) {
             throw new StreamReadException(in, name + " is not a number", e);
         }
-    }
-
-    /** Returns the verdict for people, who must not take an incomplete check for a valid one. */
-    public String shownVerdict() {
-        return incomplete ? INCOMPLETE : verdict;
     }
 
     /** Returns whether this entry is a search, and so has no history. */

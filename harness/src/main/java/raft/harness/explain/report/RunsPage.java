@@ -31,7 +31,7 @@ public final class RunsPage {
                     .append(searchCount == 1 ? "</b> search</li>" : "</b> searches</li>");
         }
         Map<String, Integer> counts = new TreeMap<>();
-        runs.forEach(run -> counts.merge(run.shownVerdict(), 1, Integer::sum));
+        runs.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
         counts.forEach((verdict, count) ->
                 body.append("<li>")
                         .append(Html.text(Html.verdictName(verdict).toLowerCase(Locale.ROOT)))
@@ -133,14 +133,14 @@ public final class RunsPage {
             body.append("<span class=\"muted\">–</span>");
             return;
         }
-        long valid = runs.stream().filter(run -> run.shownVerdict().equals("valid")).count();
-        boolean violation = runs.stream().anyMatch(run -> run.shownVerdict().equals("violation"));
+        long valid = runs.stream().filter(run -> run.verdict().equals("valid")).count();
+        boolean violation = runs.stream().anyMatch(run -> run.verdict().equals("violation"));
         RunSummary shown =
                 runs.stream()
                         .filter(run ->
                                 violation
-                                        ? run.shownVerdict().equals("violation")
-                                        : !run.shownVerdict().equals("valid"))
+                                        ? run.verdict().equals("violation")
+                                        : !run.verdict().equals("valid"))
                         .findFirst()
                         .orElse(runs.getFirst());
         boolean all = valid == runs.size();

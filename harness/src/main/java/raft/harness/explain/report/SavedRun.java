@@ -188,7 +188,8 @@ public final class SavedRun {
                         parameters.timeMillis(),
                         mayHaveGrown ? plan.faults().getLast().endMillis() : 0),
                 parameters.faultIntervalMillis(),
-                parameters.availability());
+                parameters.availability(),
+                (results().explanation() != null && results().hasFinalPhase()) ? true : null);
     }
 
     /**
@@ -297,6 +298,8 @@ public final class SavedRun {
         stamp.append(FileFormat.TEST.version())
                 .append('.')
                 .append(FileFormat.RESULTS.version())
+                .append('.')
+                .append(RunSummary.VERSION)
                 .append(' ');
         for (String name : STAMPED) {
             File file = new File(folder.toFile(), name);
@@ -322,7 +325,6 @@ public final class SavedRun {
                 nothing
                         ? RunSummary.UNREADABLE
                         : isFinished() ? results.verdict() : RunSummary.UNFINISHED,
-                results.isIncomplete(),
                 started(folder),
                 parameters.cluster(),
                 parameters.nodes(),

@@ -68,7 +68,6 @@ public final class SearchSummary {
                 name,
                 stamp,
                 verdict,
-                false,
                 SavedRun.started(folder),
                 search.path("cluster").asString(""),
                 0,
@@ -93,8 +92,9 @@ public final class SearchSummary {
                         .map(title -> title.asString(""))
                         .collect(Collectors.joining("; "));
         long failureCount = search.path("failures").asLong(0);
-        return findings.isEmpty() && failureCount > 0
-                ? failureCount + " of " + search.path("seeds").asLong(0) + " runs failed"
-                : findings;
+        if (findings.isEmpty() && failureCount > 0) {
+            return failureCount + " of " + search.path("seeds").asLong(0) + " runs failed";
+        }
+        return findings.isEmpty() ? search.path("shortfall").asString("") : findings;
     }
 }

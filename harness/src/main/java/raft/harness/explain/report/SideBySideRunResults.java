@@ -2,8 +2,6 @@ package raft.harness.explain.report;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.judge.Outcome;
-
 import java.nio.file.Path;
 import java.util.List;
 
@@ -36,12 +34,6 @@ public final class SideBySideRunResults {
                         outage(right.availability().reads())),
                 row("leaders seen", left.leaders().size(), right.leaders().size()),
                 row("run", run(left), run(right)));
-    }
-
-    /** Returns the results with the worse verdict. */
-    public static Results worse(Results left, Results right) {
-        Outcome verdict = Outcome.of(left.verdict());
-        return verdict.compareTo(Outcome.of(right.verdict())) >= 0 ? left : right;
     }
 
     private static String row(String title, Object left, Object right) {

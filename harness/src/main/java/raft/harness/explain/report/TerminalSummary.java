@@ -238,9 +238,7 @@ public final class TerminalSummary {
         if (namesReason(results)) {
             return results.verdict().toUpperCase(Locale.ROOT) + ": " + firstReason(results);
         }
-        if (results.isIncomplete()) {
-            return "NO ANOMALY FOUND: the history is not shown to be " + results.promise() + ".";
-        }
+
         return switch (Outcome.of(results.verdict())) {
             case VALID ->
                     String.format(

@@ -27,6 +27,8 @@ public record DetectedFailure(
                     "Too few requests were served",
                     Rules.MAX_OUTAGE,
                     "A healthy majority served no write for too long",
+                    Rules.CHANGES_TAKE_EFFECT,
+                    "A change of members had no effect",
                     Rules.LOG_LINE,
                     "A node logged a failure",
                     Rules.PROGRAM,
@@ -58,9 +60,14 @@ public record DetectedFailure(
         return rule.equals(Rules.NONE);
     }
 
-    /** An outage that ends with its fault needs no wrong step. */
+    /**
+     * An outage that ends with its fault needs no wrong step, and an ignored change stops no
+     * client.
+     */
     boolean isStall() {
-        return rule.isLiveness() && !rule.equals(Rules.MAX_OUTAGE);
+        return rule.isLiveness()
+                && !rule.equals(Rules.MAX_OUTAGE)
+                && !rule.equals(Rules.CHANGES_TAKE_EFFECT);
     }
 
     boolean isOfProcess() {

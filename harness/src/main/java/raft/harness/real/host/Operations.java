@@ -2,7 +2,6 @@ package raft.harness.real.host;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.clients.protocol.ImpossibleRequestException;
 import raft.harness.clients.protocol.StatusProbe;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Timeline;
@@ -10,6 +9,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
+import raft.harness.faults.ImpossibleRequestException;
 import raft.harness.system.Operator;
 
 import java.io.IOException;
@@ -34,6 +34,12 @@ final class Operations {
     private static final long EFFECT_NANOS = 15_000_000_000L;
     private static final long PAUSE_NANOS = 100_000_000;
     private static final long STATUS_MILLIS = 1_000;
+
+    /**
+     * A store may confirm a change before its commit, and then lose it with a leader; but not so
+     * often.
+     */
+    private static final int IGNORED_REQUESTS_MIN = 10;
 
     /** What the lab does to the process of a node that returns. */
     interface Returns {
@@ -96,6 +102,9 @@ final class Operations {
 
     private final AtomicBoolean isRetryQueued = new AtomicBoolean();
     private int turn;
+
+    /** How often the store has confirmed the present change. */
+    private int confirmedCount;
 
     /**
      * @param founders the initial members
@@ -194,6 +203,8 @@ final class Operations {
                         return Findings.of(
                                 Status.INSTALLED,
                                 "the client has confirmed the maintenance of " + node);
+                    } catch (ImpossibleRequestException e) {
+                        return Findings.of(Status.SKIPPED, String.valueOf(e.getMessage()));
                     } catch (IOException e) {
                         return Findings.of(Status.INDETERMINATE, String.valueOf(e.getMessage()));
                     }
@@ -276,6 +287,7 @@ final class Operations {
                 via -> {
                     if (isMember(via, node)) {
                         operator.get().remove(via, node);
+                        confirmedCount++;
                     }
                     return !isMember(via, node);
                 });
@@ -288,6 +300,7 @@ final class Operations {
                         via -> {
                             if (!isMember(via, node)) {
                                 operator.get().add(via, node);
+                                confirmedCount++;
                             }
                             return isMember(via, node);
                         });
@@ -309,10 +322,17 @@ final class Operations {
 
     private FaultOutcome change(String node, Attempt attempt) {
         List<String> before = members;
+        confirmedCount = 0;
         boolean isDone = repeat(node, attempt, true);
-        return Findings.of(
+        return new FaultOutcome(
                 isDone ? Status.INSTALLED : failure,
-                "the members are " + members + ", previously " + before + (isDone ? "" : problem));
+                List.of(
+                        "the members are "
+                                + members
+                                + ", previously "
+                                + before
+                                + (isDone ? "" : problem)),
+                !isDone && confirmedCount >= IGNORED_REQUESTS_MIN);
     }
 
     /** Returns whether {@link #members} is current, before a change that concerns this node. */

@@ -32,6 +32,8 @@ public final class DiskLimits {
     private final Function<Limit, String> reasons;
     private final Path log;
     private volatile boolean wasFull;
+    private long examinedExitCount;
+    private boolean hasEndedAtLimit;
 
     /** The C library's words for ENOSPC, EOVERFLOW and EROFS. Most languages use them. */
     public enum Limit {
@@ -83,6 +85,19 @@ public final class DiskLimits {
         if (isFull.getAsBoolean()) {
             wasFull = true;
         }
+    }
+
+    /**
+     * Returns whether the node is known to have met a limit. It looks again only if the node has
+     * ended since.
+     */
+    public boolean isMet(List<Exit> exits) {
+        long count = exits.stream().filter(exit -> exit.node().equals(node)).count();
+        if (count > examinedExitCount) {
+            examinedExitCount = count;
+            hasEndedAtLimit = fatal(exits).findAny().isPresent();
+        }
+        return hasEndedAtLimit || (wasFull && !reasons.apply(Limit.FULL).isEmpty());
     }
 
     /** Returns a sentence if the node has filled its disk, or has ended at a limit. */

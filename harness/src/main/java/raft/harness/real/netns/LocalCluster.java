@@ -53,4 +53,9 @@ public final class LocalCluster extends HostCluster {
     public ClusterReport report() {
         return hosts.withHindrances(super.report(), exits());
     }
+
+    @Override
+    public boolean isHindered() {
+        return super.isHindered() || hosts.hasMetLimit(exits());
+    }
 }

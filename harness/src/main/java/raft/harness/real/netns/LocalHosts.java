@@ -126,6 +126,11 @@ public final class LocalHosts implements Hosts {
         return DiskLimits.addTo(report, hindrances().toList(), exits);
     }
 
+    public boolean hasMetLimit(List<Exit> exits) {
+        hindrances().forEach(DiskLimits::lookAtDisk);
+        return hindrances().anyMatch(node -> node.isMet(exits));
+    }
+
     private Path log(LocalNode node) {
         return (nodes.contains(node) ? runFolder.resolve("nodes") : runFolder)
                 .resolve(node.name())

@@ -24,6 +24,7 @@ import raft.harness.virtual.sim.SimRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +48,9 @@ final class AcceptedSeeds {
     private final Set<ShrunkSightings.Look> rejected = new HashSet<>();
 
     private final Set<AcceptedFinding> shown = new LinkedHashSet<>();
+    private final List<Failure> otherFailures = new ArrayList<>();
+
+    record Failure(Scenario scenario, SimRun.Result result) {}
 
     AcceptedSeeds(
             Subject subject,
@@ -62,6 +66,16 @@ final class AcceptedSeeds {
         this.recorder = recorder;
         this.shrunk = new ShrunkSightings(options.kept());
         this.listener = listener;
+    }
+
+    /**
+     * Returns the failures that have shown while a seed was shrunk, and that no acceptance can
+     * cover. Each comes once.
+     */
+    List<Failure> takeOtherFailures() {
+        List<Failure> all = List.copyOf(otherFailures);
+        otherFailures.clear();
+        return all;
     }
 
     List<AcceptedFinding> shown() {
@@ -110,7 +124,7 @@ final class AcceptedSeeds {
         if (accepted != null) {
             return accepted;
         }
-        var _ =
+        ShrunkScenario smallest =
                 ShrunkScenario.of(
                         scenario,
                         failure,
@@ -119,6 +133,11 @@ final class AcceptedSeeds {
                         FailingSeedGroups.SHRINK_SECONDS,
                         listener::isStopped,
                         file);
+        for (var other : smallest.others().entrySet()) {
+            if (!options.kept().mayCover(Objects.requireNonNull(other.getValue().signature()))) {
+                otherFailures.add(new Failure(other.getKey(), other.getValue()));
+            }
+        }
         Finding small = recorder.record(file, Objects.requireNonNull(failure.signature()));
         if (small != null) {
             accepted = shrunk.add(look, small.run().folder());

@@ -6,6 +6,8 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
+import raft.harness.judge.CommandRecord;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.coverage.Coverage;
@@ -89,9 +91,11 @@ public final class Search {
 
     /**
      * @param subject prepared
+     * @param record gets each violation at once, so it has them even if this method throws
      * @throws IOException with one sentence for the user, also if the nodes do not start
      */
-    public static SearchResult run(Subject subject, SearchOptions options, SearchListener listener)
+    public static SearchResult run(
+            Subject subject, SearchOptions options, SearchListener listener, CommandRecord record)
             throws IOException, InterruptedException {
 
         CampaignFolder.Parameters parameters = parameters(subject, options);
@@ -107,14 +111,15 @@ public final class Search {
                 CampaignFolder.create(options.root(), options.firstSeed(), Instant.now());
         try (SearchLoop loop =
                 subject.mode().runsInMemory()
-                        ? new SeedLoop(subject, options, parameters, folder, listener)
-                        : WarmClusterLoop.of(subject, options, folder, listener)) {
+                        ? new SeedLoop(subject, options, parameters, folder, listener, record)
+                        : WarmClusterLoop.of(subject, options, folder, listener, record)) {
             Duration time = duration.budget();
             Deadline budget = isCounted ? Deadline.NEVER : Deadline.after(time);
             earlier.replayAll(loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)));
 
             SearchTotals totals = loop.generate(budget);
 
+            addEarlyEnd(options, listener, loop, record);
             WarmSearchResults clusters = loop.clusters();
             Coverage coverage = totals.coverage();
             if (coverage != null) {
@@ -132,6 +137,7 @@ public final class Search {
                             .toList();
             SearchResult result =
                     new SearchResult(
+                            record,
                             folder,
                             parameters,
                             totals,
@@ -151,6 +157,7 @@ public final class Search {
             figures.put("outlines", loop.episodes().playedOutlines());
             figures.put(TimeModesUsed.FIELD, TimeModesUsed.of(result, loop.whyReal()));
             figures.putAll(clusters == null ? Map.of() : clusters.statistics().figures());
+            result.end();
             // A second Ctrl-C may end the last phase.
             folder.ended(result, figures);
 
@@ -160,6 +167,20 @@ public final class Search {
         } finally {
             // This removes only the empty folder of a search that could not begin.
             var _ = folder.path().toFile().delete();
+        }
+    }
+
+    /** A budget or a deadline may end a search, but a count without a budget is owed in full. */
+    private static void addEarlyEnd(
+            SearchOptions options, SearchListener listener, SearchLoop loop, CommandRecord record) {
+        if (listener.isStopped() && !options.deadline().hasPassed()) {
+            record.add(
+                    Outcome.INSUFFICIENT_EVIDENCE,
+                    "the search was interrupted; let it come to its end");
+        } else if (options.count() > 0 && options.budget().isZero() && loop.hasSeedsLeft()) {
+            record.add(
+                    Outcome.INSUFFICIENT_EVIDENCE,
+                    "the search has not run all seeds of --count; lower that, or raise --deadline");
         }
     }
 

@@ -34,6 +34,9 @@ interface SearchLoop extends AutoCloseable {
     /** Shrinks and saves the findings that have waited for the end. */
     default void saveFindings() throws IOException, InterruptedException {}
 
+    /** Returns whether it has not begun all the seeds of {@code --count}. */
+    boolean hasSeedsLeft();
+
     PlayedEpisodeTally episodes();
 
     /** Returns the accepted findings that have shown. */

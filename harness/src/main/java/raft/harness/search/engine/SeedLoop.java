@@ -4,8 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
@@ -69,6 +71,7 @@ final class SeedLoop implements SearchLoop {
     private final CampaignFolder.Parameters parameters;
     private final CampaignFolder folder;
     private final SearchListener listener;
+    private final CommandRecord record;
     private final NodeCode code;
     private final SeedScenarios scenarios;
     private final FailingSeedGroups findings;
@@ -92,9 +95,11 @@ final class SeedLoop implements SearchLoop {
             SearchOptions options,
             CampaignFolder.Parameters parameters,
             CampaignFolder folder,
-            SearchListener listener)
+            SearchListener listener,
+            CommandRecord record)
             throws IOException {
         this.subject = subject;
+        this.record = record;
         this.options = options;
         this.parameters = parameters;
         this.folder = folder;
@@ -240,7 +245,11 @@ final class SeedLoop implements SearchLoop {
 
     private synchronized void note(long seed, Scenario scenario, SimRun.Result result) {
         SearchTotals own = SearchTotals.of(seed, result, seconds());
+        CommandRecord.Sighting sighting = addToRecord(seed, result);
         boolean isAccepted = isAccepted(scenario, result);
+        if (sighting != null && isAccepted) {
+            sighting.dismiss(CommandRecord.Dismissal.ACCEPTED);
+        }
         totals = totals.plus(isAccepted ? own.withoutFailures() : own);
         episodes.addTurn();
         Coverage coverage = totals.coverage();
@@ -262,6 +271,27 @@ final class SeedLoop implements SearchLoop {
         if (error != null || totals.failureCount() >= enough) {
             isOver = true;
         }
+        for (var other : acceptedSeeds.takeOtherFailures()) {
+            note(seed, other.scenario(), other.result());
+        }
+    }
+
+    /** Returns null unless the nodes have failed. */
+    private CommandRecord.@Nullable Sighting addToRecord(long seed, SimRun.Result result) {
+        Judgment judgment = result.judgment();
+        String words = "seed " + seed + ": " + judgment.words().lines().findFirst().orElse("");
+        if (!result.failed() || judgment.rule().equals(Rules.SIMULATOR)) {
+            record.add(result.failed() ? Outcome.ERROR : judgment.outcome(), words);
+            return null;
+        }
+        CommandRecord.Sighting sighting = record.suspect(words);
+        sighting.confirm();
+        return sighting;
+    }
+
+    @Override
+    public synchronized boolean hasSeedsLeft() {
+        return totals.seedCount() < options.share(parameters.count());
     }
 
     private boolean isAccepted(Scenario scenario, SimRun.Result result) {
@@ -288,7 +318,8 @@ final class SeedLoop implements SearchLoop {
             return;
         }
         listener.print("seed " + seed + ": " + signature.words());
-        boolean needsFile = options.faults() != null || returned.contains(seed);
+        boolean needsFile =
+                options.faults() != null || returned.contains(seed) || scenario.script() != null;
         String run =
                 needsFile
                         ? ShortPath.argument(folder.wholeScenario(seed))

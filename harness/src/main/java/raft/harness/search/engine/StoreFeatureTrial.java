@@ -1,6 +1,8 @@
 package raft.harness.search.engine;
 
 import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Outcomes;
+import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -16,6 +18,7 @@ import raft.harness.search.warm.OptionalStoreFeature;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A short run without other faults that shows whether a store supports an {@link
@@ -31,6 +34,7 @@ final class StoreFeatureTrial {
     final OptionalStoreFeature optionalStoreFeature;
     private int successCount;
     private int unknownCount;
+    private boolean wasUnsupported;
 
     StoreFeatureTrial(OptionalStoreFeature optionalStoreFeature) {
         this.optionalStoreFeature = optionalStoreFeature;
@@ -65,6 +69,7 @@ final class StoreFeatureTrial {
         if (event.f().equals("write")
                 && event.process() != HistoryEvent.NEMESIS
                 && optionalStoreFeature.isIn(event.value())) {
+            wasUnsupported |= Outcomes.Ending.NOT_SUPPORTED.isIn(event.error());
             successCount += event.type() == HistoryEvent.Type.OK ? 1 : 0;
             unknownCount += event.type() == HistoryEvent.Type.INFO ? 1 : 0;
         }
@@ -75,5 +80,28 @@ final class StoreFeatureTrial {
         return optionalStoreFeature.isOfWorkload()
                 ? successCount > SUCCESSES_PER_UNKNOWN * unknownCount
                 : progress.hasProvenLastFault();
+    }
+
+    /**
+     * Returns whether the store has said in the run with these faults that it lacks the feature.
+     */
+    boolean isLacking(List<Results.FaultResult> faults) {
+        return wasUnsupported
+                || maintenance(faults).anyMatch(fault -> fault.injected().equals("skipped"));
+    }
+
+    /** Says what has failed in the run with these faults. */
+    String failure(List<Results.FaultResult> faults) {
+        return optionalStoreFeature.isOfWorkload()
+                ? "%d succeeded, and %d got no answer".formatted(successCount, unknownCount)
+                : maintenance(faults)
+                        .flatMap(fault -> fault.injectEvidence().stream())
+                        .findFirst()
+                        .orElse("the cluster ended before it");
+    }
+
+    private static Stream<Results.FaultResult> maintenance(List<Results.FaultResult> faults) {
+        return faults.stream()
+                .filter(fault -> fault.kind().equals(FaultKind.RAFT_MAINTENANCE.label()));
     }
 }

@@ -28,12 +28,6 @@ import java.util.Locale;
  */
 final class TimeModeSelector implements AutoCloseable {
 
-    /** Takes a violation of a trial. */
-    @FunctionalInterface
-    interface Sighting {
-        void saw(Finding seen) throws IOException;
-    }
-
     /** Only a trial that hangs takes this long, however busy the machine is. */
     private static final Duration HANG_TIME = Duration.ofMinutes(30);
 
@@ -124,8 +118,7 @@ final class TimeModeSelector implements AutoCloseable {
      *
      * @return that trial in the chosen kind of time, or null if there is none
      */
-    VirtualTimeTrials.@Nullable Trial choose(
-            Deadline budget, VirtualTimeTrials.Sequel sequel, Sighting sighting)
+    VirtualTimeTrials.@Nullable Trial choose(Deadline budget, VirtualTimeTrials.Sequel sequel)
             throws IOException, InterruptedException {
         if (!pool.hasVirtualTime()) {
             return null;
@@ -148,14 +141,14 @@ final class TimeModeSelector implements AutoCloseable {
 
         // A search that must repeat may depend neither on earlier ones nor on the machine's speed.
         if (options.repeatsIn(pool.mode())) {
-            return tryVirtualTime(budget, null, sighting);
+            return tryVirtualTime(budget, null);
         }
         Subject subject = pool.scheduled().subject();
         watch = new EpisodeRateWatch(subject.needsEngine());
         memory = new TrialMemory(subject, options);
         TrialMemory.Entry known = memory.recall();
         if (known == null) {
-            return tryVirtualTime(budget, sequel, sighting);
+            return tryVirtualTime(budget, sequel);
         }
         if (known.whyReal().isEmpty()) {
             listener.tell("the search uses virtual time, because that worked in an earlier search");
@@ -166,7 +159,7 @@ final class TimeModeSelector implements AutoCloseable {
     }
 
     private VirtualTimeTrials.@Nullable Trial tryVirtualTime(
-            Deadline budget, VirtualTimeTrials.@Nullable Sequel sequel, Sighting sighting)
+            Deadline budget, VirtualTimeTrials.@Nullable Sequel sequel)
             throws IOException, InterruptedException {
         VirtualTimeTrials.Trial virtual =
                 trials.play(trialEnd(budget, 2), TrialCpuCost::isVeryHigh, sequel);
@@ -176,7 +169,7 @@ final class TimeModeSelector implements AutoCloseable {
                 && !listener.isStopped()) {
             pool.setMode(ExecutionMode.REAL);
             VirtualTimeTrials.Trial real = trials.play(trialEnd(budget, 1), _ -> false, null);
-            pass(violation(real), sighting);
+
             if (hasWorked(real) && virtual.cost().isFarAbove(real.cost())) {
                 leaveForGood(comparison(virtual.cost(), real.cost()));
                 return real;
@@ -187,10 +180,10 @@ final class TimeModeSelector implements AutoCloseable {
             }
         }
         virtualStarts.afterTrial(virtual.continued());
-        return stays(virtual, budget, sighting) ? virtual : null;
+        return stays(virtual, budget) ? virtual : null;
     }
 
-    private boolean stays(VirtualTimeTrials.Trial trial, Deadline budget, Sighting sighting)
+    private boolean stays(VirtualTimeTrials.Trial trial, Deadline budget)
             throws IOException, InterruptedException {
         if (trial.continued() != null) {
             lesson = "";
@@ -201,7 +194,7 @@ final class TimeModeSelector implements AutoCloseable {
         Finding seen = violation(trial);
         if (seen != null && (trial.wasCutShort() || trial.isDear() || listener.isStopped())) {
             // The triage tests whether this run repeats.
-            sighting.saw(seen);
+
             listener.tell("the search uses virtual time, because a run works there");
             return true;
         }
@@ -209,29 +202,12 @@ final class TimeModeSelector implements AutoCloseable {
             leaveAfter(trial);
             return false;
         }
-        // A crash or a stall in a run that does not repeat may be the scheduler's fault.
-        boolean isDoubtful = seen != null && seen.mayBeOfSimulation();
-        pass(isDoubtful ? null : seen, sighting);
-        VirtualTimeTrials.Trial replay = trials.replay(run, trialEnd(budget, 1));
-        boolean stays = staysAfter(run, replay);
-        pass(isDoubtful && (stays || listener.isStopped()) ? seen : null, sighting);
-        // A program that does not repeat may fail only the second time.
-        Finding later = seen == null || isDoubtful ? violation(replay) : null;
-        pass(later == null || later.mayBeOfSimulation() ? null : later, sighting);
-        return stays;
-    }
-
-    private static void pass(@Nullable Finding seen, Sighting sighting) throws IOException {
-        if (seen != null) {
-            sighting.saw(seen);
-        }
+        return staysAfter(run, trials.replay(run, trialEnd(budget, 1)));
     }
 
     private static @Nullable Finding violation(VirtualTimeTrials.Trial trial) throws IOException {
         RunResult run = trial.run();
-        return run == null || (run.mayMislead() && run.results().explanation() == null)
-                ? null
-                : Finding.of(run);
+        return run == null ? null : Finding.of(run);
     }
 
     private boolean staysAfter(RunResult run, VirtualTimeTrials.Trial replay) throws IOException {

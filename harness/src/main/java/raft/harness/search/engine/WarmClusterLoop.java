@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.NodeStartupOutput;
 import raft.harness.faults.Promise;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.episodes.EpisodeSelector;
@@ -17,6 +18,7 @@ import raft.harness.search.Finding;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
+import raft.harness.search.SearchEvidence;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
@@ -63,6 +65,8 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     private static final int FIXED_SIZE = 5;
 
     private final CampaignFolder folder;
+    private final CommandRecord record;
+    private final ClusterShortfalls shortfalls;
     private final SearchOptions options;
     private final SearchDuration duration;
     private final ProcessRunPool pool;
@@ -83,6 +87,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     private @Nullable RunResult sample;
     private SearchBudget budget = SearchBudget.fixed(Deadline.after(Duration.ZERO));
 
+    private Duration madeUp = Duration.ZERO;
     private int failuresInARow;
     private boolean hasChosenTime;
 
@@ -90,7 +95,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     private boolean hasAcceptances;
 
     static WarmClusterLoop of(
-            Subject subject, SearchOptions options, CampaignFolder folder, SearchListener listener)
+            Subject subject,
+            SearchOptions options,
+            CampaignFolder folder,
+            SearchListener listener,
+            CommandRecord record)
             throws IOException {
         ProcessRunner runner =
                 new ProcessRunner(
@@ -117,7 +126,8 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                         size,
                         options,
                         folder,
-                        listener);
+                        listener,
+                        record);
         if (!virtual.obstacle().isEmpty()) {
             loop.time.announceRealTime(virtual.obstacle());
         }
@@ -134,11 +144,14 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             int size,
             SearchOptions options,
             CampaignFolder folder,
-            SearchListener listener) {
+            SearchListener listener,
+            CommandRecord record) {
 
         this.options = options;
         this.duration = new SearchDuration(options);
         this.folder = folder;
+        this.record = record;
+        this.shortfalls = new ClusterShortfalls(record);
         this.listener = listener;
         this.pool = new ProcessRunPool(runner, scheduled, listener);
         long count = options.count() > 0 ? options.share(options.count()) : Integer.MAX_VALUE;
@@ -159,9 +172,9 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                         options.faults() == null);
         this.statistics = new SearchStatistics(agenda);
 
-        this.triage = new Triage(options, pool, listener, statistics::seconds);
+        this.triage = new Triage(options, pool, listener, record, statistics::seconds);
         this.savedFailureReplays = new SavedFailureReplays(options, pool, listener);
-        this.supportedStoreFeatures = new SupportedStoreFeatures(options, listener::tell);
+        this.supportedStoreFeatures = new SupportedStoreFeatures(options, record, listener::tell);
         this.time = new TimeModeSelector(options, pool, rota, supportedStoreFeatures, listener);
     }
 
@@ -180,26 +193,22 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         hasAcceptances = !options.kept().acceptances().isEmpty();
 
         for (Finding one : savedFailureReplays.returned()) {
-            triage.saw(one, confirmationEnd());
+            triage.saw(one);
         }
         reportFindings();
         chooseTime();
         hasChosenTime = true;
         reportFindings();
-        while (goesOn()) {
-            time.look(this, agenda.coverage().turnCount());
-            time.policy().adjust(this);
-            listener.progress(
-                    triage.isConfirming() ? "confirming" : hasStorm() ? "searching" : "start",
-                    progress());
-            pool.poll();
-            triage.advanceConfirmations(confirmationEnd());
+        // A cluster that is aborted at the end may still bring a suspicion.
+        do {
+            while (goesOn()) {
+                advance();
+            }
+            pool.abortAll();
             reportFindings();
-            pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
-        }
-        pool.abortAll();
-        reportFindings();
+        } while (triage.awaitsVerdict() && goesOn());
         time.remember();
+        addShortfalls();
         WarmSearchResults result = clusters();
         if (result.findings().isEmpty()
                 && failuresInARow > 0
@@ -221,6 +230,35 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         return result.totals();
     }
 
+    private void advance() throws IOException, InterruptedException {
+        time.look(this, agenda.coverage().turnCount());
+        time.policy().adjust(this);
+        listener.progress(
+                triage.isConfirming() ? "confirming" : hasStorm() ? "searching" : "start",
+                progress());
+        pool.poll();
+        triage.advanceConfirmations(confirmationEnd());
+        reportFindings();
+        pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
+    }
+
+    private void addShortfalls() {
+        SearchEvidence evidence = SearchEvidence.of(options, statistics);
+        record.add(
+                evidence.isEnough() ? Outcome.VALID : Outcome.INSUFFICIENT_EVIDENCE,
+                evidence.caveat());
+        if (pool.abandonedCount() > 0) {
+            record.add(
+                    Outcome.UNKNOWN,
+                    "a cluster did not end in time, so it was not judged; search again");
+        }
+    }
+
+    @Override
+    public boolean hasSeedsLeft() {
+        return agenda.hasNextStorm();
+    }
+
     private void chooseTime() throws IOException, InterruptedException {
         if (!goesOn()) {
             return;
@@ -229,9 +267,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         EpisodeFeeder first = feeder(rota.ofTrial());
         VirtualTimeTrials.Trial trial =
                 time.choose(
-                        budget(),
-                        new VirtualTimeTrials.Sequel(first, run -> ended(first, run)),
-                        seen -> triage.saw(seen, budget()));
+                        budget(), new VirtualTimeTrials.Sequel(first, run -> ended(first, run)));
         Duration spent = Duration.ofNanos(System.nanoTime() - sinceNanos);
         if (trial != null && trial.hasEpisode()) {
             statistics.addTrialEpisode(pool.mode());
@@ -253,11 +289,12 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     }
 
     private Deadline lastEnd() {
-        return (triage.isConfirming() ? confirmationEnd() : budget())
+        Deadline end = triage.isConfirming() ? confirmationEnd() : budget();
+        return (triage.awaitsVerdict() ? budget().plus(OVERTIME) : end)
                 .plus(duration.overtime(pool.startSeconds(), statistics.hasCompleteStorm()));
     }
 
-    /** Without a budget from the user, a suspicion gets the time that it needs. */
+    /** Without a budget from the user, even a refuted kind of suspicion gets a longer try. */
     private Deadline confirmationEnd() {
         return options.budget().isZero() ? budget().plus(OVERTIME) : budget();
     }
@@ -353,33 +390,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
 
     private void ended(EpisodeFeeder feed, RunResult run) throws IOException {
         budget.clusterEnded(feed.shape.number());
-        StoreFeatureTrial trial = feed.trial;
-        // Nobody has promised that the store takes this, so what its trial shows is no finding.
-        if (trial != null && feed.isOnTrial() && !run.wasAborted() && !budget().hasPassed()) {
-            supportedStoreFeatures.leaveOut(trial);
+        if (hasOnlyTried(feed, run)) {
             return;
         }
-        if (trial != null) {
-            supportedStoreFeatures.repeat(trial);
-            if (feed.isOnTrial() || trial.optionalStoreFeature.isOfWorkload()) {
-                return;
-            }
-        }
-        if (feed.shape.isExtra()) {
-            rota.tinyEnded(seconds());
-            if (!run.wasAborted() && !run.hasWritten()) {
-                listener.tell(
-                        "a cluster of size "
-                                + feed.shape.size()
-                                + " took no write, so the search leaves that size out");
-                return;
-            }
-            rota.worked(feed.shape);
-            if (!run.hasWritten()) {
-                return;
-            }
-        }
         statistics.add(feed.work(), run);
+        shortfalls.add(run);
         agenda.coverage().addReached(statistics.coverage.goals().reached());
         if (feed.hasNoFault) {
             listener.tell(
@@ -399,15 +414,82 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             noteRecurrence(feed, run, seen == null ? null : triage.known(seen));
         }
         if (seen != null) {
-            triage.saw(feed.names.withOrigin(seen), confirmationEnd());
+            triage.saw(feed.names.withOrigin(seen));
+            makeUpForAccepted(run);
         } else if (hasFailed) {
-            if (failures.size() == FAILURES_MAX) {
-                failures.removeLast();
-            }
-            failures.add(run);
+            keepFailure(run, feed.work().recoveredCount());
         } else if (!feed.shape.isExtra()
+                && run.outcome() != Outcome.VIOLATION
                 && (sample == null || (run.isComplete() && !sample.isComplete()))) {
             sample = run;
+        }
+    }
+
+    /**
+     * Takes a cluster that has only tried a feature or a tiny size. Returns false for any other.
+     */
+    private boolean hasOnlyTried(EpisodeFeeder feed, RunResult run) throws IOException {
+        StoreFeatureTrial trial = feed.trial;
+        if (trial != null && endedInTrial(trial, feed.isOnTrial(), run)) {
+            return true;
+        }
+        if (!feed.shape.isExtra()) {
+            return false;
+        }
+        rota.tinyEnded(seconds());
+        boolean hasWritten = run.hasWritten();
+        if (hasWritten || run.wasAborted()) {
+            rota.worked(feed.shape);
+        } else {
+            listener.tell(
+                    "a cluster of size "
+                            + feed.shape.size()
+                            + " took no write, so the search leaves that size out");
+        }
+        if (!hasWritten) {
+            triage.sawBeyondPromises(run);
+        }
+        return !hasWritten;
+    }
+
+    /**
+     * Returns whether the cluster has had the feature that it was to try. The triage takes any
+     * violation of a declared one.
+     */
+    private boolean endedInTrial(StoreFeatureTrial trial, boolean hasBegun, RunResult run)
+            throws IOException {
+        if (hasBegun && !run.wasAborted() && !budget().hasPassed()) {
+            supportedStoreFeatures.failed(
+                    trial, run.results().faults(), !run.signatures().isEmpty());
+        } else {
+            supportedStoreFeatures.repeat(trial);
+        }
+        if (!trial.optionalStoreFeature.isDeclared()) {
+            triage.sawBeyondPromises(run);
+        }
+        return hasBegun || trial.optionalStoreFeature.isOfWorkload();
+    }
+
+    /**
+     * An accepted finding costs a new start, which the budget gets back until it has doubled. A
+     * night cannot make up for lost time.
+     */
+    private void makeUpForAccepted(RunResult run) {
+        Duration start = Duration.ofMillis((long) (1e3 * run.cost().startSeconds()));
+        boolean isAccepted = !triage.accepted().isEmpty() && triage.findings().isEmpty();
+        if (isAccepted && !options.isOfSeries() && madeUp.compareTo(duration.budget()) < 0) {
+            madeUp = madeUp.plus(start);
+            budget.postpone(start);
+        }
+    }
+
+    private void keepFailure(RunResult run, int episodeCount) {
+        if (failures.size() == FAILURES_MAX) {
+            failures.removeLast();
+        }
+        failures.add(run);
+        if (episodeCount > 0 || !run.mayHaveFailedByClocks()) {
+            record.add(Outcome.ERROR, "a cluster failed: " + run.trouble());
         }
     }
 
@@ -415,8 +497,8 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             throws IOException {
         knownBugAvoidance.clusterEnded(known);
         if (time.policy(run.mode()).playsPastViolations() && knownBugAvoidance.areUnavoidable()) {
-            for (FindingSignature later : run.results().signatures()) {
-                triage.saw(Finding.of(run, later), budget());
+            for (FindingSignature later : run.signatures()) {
+                triage.saw(Finding.of(run, later));
             }
         } else if (known != null && feed.lastEpisode != null) {
             agenda.avoid(feed.lastEpisode);
@@ -424,7 +506,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     }
 
     private void reportFindings() throws IOException, InterruptedException {
-        for (Finding sure = triage.nextCertain(); sure != null; sure = triage.nextCertain()) {
+        for (Finding sure = nextCertain(); sure != null; sure = nextCertain()) {
             double seconds = triage.announce(sure);
             Set<Promise> waived = triage.waived();
             Finding reported = reportBesideClusters(sure);
@@ -436,6 +518,11 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             }
             time.resumeAt(statistics.seconds());
         }
+    }
+
+    private @Nullable Finding nextCertain() throws IOException {
+        triage.takeStrays();
+        return triage.nextCertain();
     }
 
     /** While the finding ends one cluster after another, new ones would only waste the budget. */
@@ -512,6 +599,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
                 statistics,
                 statistics.seconds(),
                 triage.waived(),
+                supportedStoreFeatures.gaps(),
                 statistics.messages().plus(pool.replayedMessages()));
     }
 }

@@ -23,7 +23,7 @@ public record Cause(String rule, String invariant, String behaviour, boolean isP
     public static final Cause UNKNOWN = new Cause("", "", "", false);
 
     /** No kept finding has it, so no acceptance covers such a run. */
-    private static final Cause UNEXPLAINED = new Cause("unexplained", "", "", false);
+    static final Cause UNEXPLAINED = new Cause("unexplained", "", "", false);
 
     public static Cause of(Path run) {
         try {
@@ -34,7 +34,7 @@ public record Cause(String rule, String invariant, String behaviour, boolean isP
         }
     }
 
-    private static Cause of(@Nullable DiagnosedRun diagnosed) {
+    static Cause of(@Nullable DiagnosedRun diagnosed) {
         Diagnosis.WrongStep step = diagnosed == null ? null : diagnosed.diagnosis().step();
         if (diagnosed == null || step == null) {
             return UNKNOWN;

@@ -2,6 +2,7 @@ package raft.harness.search.kept;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +10,10 @@ import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.SavedRun;
 import raft.harness.explain.report.ShortPath;
+import raft.harness.explain.why.StaleReader;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Rules;
 import raft.harness.support.files.UserJson;
 import raft.harness.virtual.sim.ScenarioFile;
 
@@ -22,9 +25,11 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +41,7 @@ import java.util.stream.Stream;
  * @param accepted null for a regression test
  * @param nodes see {@link Violation#nodes}
  * @param symptoms the violations of its run, the worst first
+ * @param readers see {@link Violation#readers}
  * @param plan the content of plan.json; null if it has a scenario
  * @param scenario the content of scenario.json, for nodes in the simulation
  */
@@ -47,9 +53,15 @@ public record KeptFinding(
         String nodes,
         List<FindingSignature> symptoms,
         Cause cause,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<StaleReader> readers,
         NavigableSet<FaultNeed> needs,
         @Nullable JsonNode plan,
         @Nullable JsonNode scenario) {
+
+    public KeptFinding {
+        readers = readers == null ? Set.of() : Sets.immutableEnumSet(readers);
+    }
+
     /**
      * @param project paths in it become relative
      * @throws IOException with one sentence, if the run has no finding that can be played again
@@ -85,6 +97,7 @@ public record KeptFinding(
                         violation.nodes(),
                         violation.signatures(),
                         violation.cause(),
+                        violation.readers(),
                         new TreeSet<>(violation.needs()),
                         isSimulated ? null : faults,
                         isSimulated ? faults : null);
@@ -105,7 +118,25 @@ public record KeptFinding(
     }
 
     public KeptFinding with(@Nullable Acceptance other) {
-        return new KeptFinding(title, words, other, nodes, symptoms, cause, needs, plan, scenario);
+        return new KeptFinding(
+                title, words, other, nodes, symptoms, cause, readers, needs, plan, scenario);
+    }
+
+    /**
+     * Returns whether nothing but a pattern of {@code --log} can tell it from another bug. Two
+     * stalls or lost writes of unknown causes look the same. A stale read, an invariant, an anomaly
+     * or the place of a crash says what the node did.
+     */
+    @JsonIgnore
+    public boolean needsLog() {
+        FindingSignature first = symptoms.getFirst();
+        return cause.equals(Cause.UNKNOWN)
+                && switch (first.kind()) {
+                    case STALE_READ, BROKEN_RULE, WRONG_DELIVERY -> false;
+                    case CRASH -> first.place().isEmpty();
+                    case LOST_WRITE, WRONG_ANSWER -> first.anomaly().isEmpty();
+                    case STALL -> !first.rule().equals(Rules.CHANGES_TAKE_EFFECT.name());
+                };
     }
 
     /** Returns whether neither a proven step nor the place of a crash tells it from other bugs. */
@@ -136,6 +167,7 @@ public record KeptFinding(
     boolean isSameAs(KeptFinding other) {
         return nodes.equals(other.nodes)
                 && cause.equals(other.cause)
+                && readers.equals(other.readers)
                 && symptoms.getFirst().equals(other.symptoms.getFirst())
                 && needs.equals(other.needs)
                 && faults().findPath("faults").equals(other.faults().findPath("faults"));
@@ -145,6 +177,8 @@ public record KeptFinding(
     public boolean isDiagnosedIn(Violation violation) {
         return nodes.equals(violation.nodes())
                 && cause.equals(violation.cause())
+                && (violation.readers().isEmpty()
+                        || !Collections.disjoint(readers, violation.readers()))
                 && !violation.signatures().isEmpty()
                 && hasSymptom(violation.signatures().getFirst());
     }
@@ -155,9 +189,8 @@ public record KeptFinding(
     }
 
     boolean fitsLogsOf(Violation violation) throws IOException {
-        return accepted == null
-                || accepted.log() == null
-                || violation.hasLogged(Pattern.compile(accepted.log()));
+        String log = accepted == null ? null : accepted.log();
+        return log == null ? !needsLog() : violation.hasLogged(Pattern.compile(log));
     }
 
     boolean explainsAllOf(Violation violation) {

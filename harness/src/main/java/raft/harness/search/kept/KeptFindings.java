@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Rules;
 import raft.harness.subject.ProjectFiles;
 import raft.harness.support.files.FileFormat;
 import raft.harness.support.files.FileTools;
@@ -90,6 +91,9 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
     private static KeptFinding readFile(Path file) throws IOException {
         UserJson json = UserJson.read(file, "a kept finding");
         if (FileFormat.KEPT_FINDING.known(json.tree(), file) instanceof ObjectNode fields) {
+            if (fields.path(FileFormat.FIELD).asInt(1) == 1) {
+                OlderKeptFinding.upgrade(fields);
+            }
             fields.remove(FileFormat.FIELD);
         }
         json.requireKnownFields(json.tree(), KeptFinding.class, "the finding");
@@ -195,9 +199,11 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
             return null;
         }
         Violation violation = Violation.of(run);
+        if (!coverAllReaders(acceptances, violation)) {
+            return null;
+        }
         for (AcceptedFinding accepted : acceptances) {
             KeptFinding kept = named(accepted.name());
-
             if (kept.isDiagnosedIn(violation)
                     && kept.fitsFaultsOf(violation)
                     && kept.fitsLogsOf(violation)
@@ -210,6 +216,24 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
             }
         }
         return null;
+    }
+
+    /** A run that plays on after an accepted stale read may have one of another bug. */
+    private boolean coverAllReaders(List<AcceptedFinding> acceptances, Violation violation) {
+        return violation.readers().stream()
+                .allMatch(reader ->
+                        acceptances.stream()
+                                .anyMatch(one -> named(one.name()).readers().contains(reader)));
+    }
+
+    /** Returns whether a run may have an accepted wrong answer, which then must not end it. */
+    public boolean acceptsWrongAnswers() throws IOException {
+        return acceptances().stream()
+                .map(one -> named(one.name()))
+                .anyMatch(kept ->
+                        kept.cause().explainsHarm()
+                                || kept.symptoms().stream()
+                                        .anyMatch(one -> Rules.named(one.rule()).isOfHistory()));
     }
 
     /** Such a violation may be a fixed bug that has come back. */
@@ -225,7 +249,7 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
         return false;
     }
 
-    private boolean isAccepted(String name) throws IOException {
+    public boolean isAccepted(String name) throws IOException {
         return named(name).accepted() != null && !wasFixed(name);
     }
 
@@ -255,7 +279,9 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
         List<AcceptedFinding> candidates = new ArrayList<>();
         for (AcceptedFinding accepted : acceptances) {
             KeptFinding kept = named(accepted.name());
-            if (kept.explainsAllOf(violation) && kept.fitsLogsOf(violation)) {
+            if (kept.explainsAllOf(violation)
+                    && kept.fitsLogsOf(violation)
+                    && coverAllReaders(acceptances, violation)) {
                 candidates.add(accepted);
             }
         }
@@ -276,8 +302,11 @@ public record KeptFindings(Path folder, Path store, SortedMap<String, KeptFindin
                         : "It has the diagnosis of the regression test " + name + ".";
             }
             remark =
-                    "It resembles the accepted finding %s, but its faults, its log or its other violations differ."
-                            .formatted(name);
+                    named(name).needsLog() && !named(name).isToldByLog()
+                            ? "It resembles the accepted finding %s, but both causes are unknown; accept that again with --log."
+                                    .formatted(name)
+                            : "It resembles the accepted finding %s, but its faults, its log or its other violations differ."
+                                    .formatted(name);
         }
         return remark;
     }

@@ -1,8 +1,13 @@
 package raft.harness.search.kept;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.explain.report.DiagnosedRun;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.why.StaleReader;
+import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Rules;
 import raft.harness.support.files.OutputLines;
@@ -14,11 +19,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * A failed run, as far as an acceptance asks about it.
  *
+ * @param readers empty unless its finding is a stale read at nodes whose roles are known
  * @param faults those that began before it failed
  */
 public record Violation(
@@ -26,30 +33,58 @@ public record Violation(
         String nodes,
         List<FindingSignature> signatures,
         Cause cause,
+        Set<StaleReader> readers,
         List<Results.FaultResult> faults) {
     /** A shrunk plan rarely has more. */
     private static final int RECENT_FAULTS = 8;
 
     public static Violation of(Path folder) {
         SavedRun run = new SavedRun(folder);
+        try {
+            DiagnosedRun diagnosed = DiagnosedRun.of(folder);
+            return of(run, Cause.of(diagnosed), diagnosed);
+        } catch (RuntimeException e) {
+            // A bug in the explanation must not hide the violation.
+            return of(run, Cause.UNEXPLAINED, null);
+        }
+    }
+
+    private static Violation of(SavedRun run, Cause cause, @Nullable DiagnosedRun diagnosed) {
         Results results = run.results();
-        long millis =
-                results.brokenRules().stream()
-                        .filter(broken ->
-                                !Rules.named(broken.rule()).isLiveness() && broken.millis() != -1)
-                        .mapToLong(Results.BrokenRule::millis)
-                        .min()
-                        .orElse(Long.MAX_VALUE);
+        long millis = failureMillis(results, diagnosed);
+        boolean isStaleRead =
+                !results.signatures().isEmpty()
+                        && results.signatures().getFirst().kind() == FindingKind.STALE_READ;
         return new Violation(
-                folder,
+                run.folder(),
                 nodesOf(run.parameters()),
                 results.signatures(),
-                Cause.of(folder),
+                cause,
+                isStaleRead && diagnosed != null ? diagnosed.readers() : Set.of(),
                 results.faults().stream()
                         .filter(fault ->
                                 fault.askedMillis() <= millis
                                         && !fault.injected().equals("skipped"))
                         .toList());
+    }
+
+    /**
+     * Returns when the first invariant broke, or the wrong answer of the diagnosis came. A stall
+     * has no such moment.
+     */
+    private static long failureMillis(Results results, @Nullable DiagnosedRun diagnosed) {
+        LongStream rules =
+                results.brokenRules().stream()
+                        .filter(broken ->
+                                !Rules.named(broken.rule()).isLiveness() && broken.millis() != -1)
+                        .mapToLong(Results.BrokenRule::millis);
+        LongStream answer =
+                Stream.ofNullable(diagnosed)
+                        .map(one -> one.failures().getFirst())
+                        .filter(failure ->
+                                failure.rule().equals(Rules.NONE) && failure.toNanos() > 0)
+                        .mapToLong(failure -> failure.toNanos() / 1_000_000);
+        return LongStream.concat(rules, answer).min().orElse(Long.MAX_VALUE);
     }
 
     /** Tells the project's store from the others that a user may test in its folder. */

@@ -3,6 +3,7 @@ package raft.harness.search.nightly;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.FaultTotals;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.coverage.Coverage;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SavedFinding;
@@ -22,10 +23,11 @@ import java.util.Map;
  *
  * @param time null if there was no search
  * @param findings those that have a run
- * @param shortfall why the search proves too little; null if it has enough evidence
+ * @param shortfall why the search is not valid; null if it is, or if it has findings
  * @param sample a valid run that the search has kept, or null
  */
 record FinishedSearch(
+        Outcome verdict,
         SearchTotals totals,
         @Nullable TimeModesUsed time,
         List<SavedFinding> findings,
@@ -34,13 +36,15 @@ record FinishedSearch(
         @Nullable Path sample) {
 
     static final FinishedSearch NONE =
-            new FinishedSearch(SearchTotals.NONE, null, List.of(), List.of(), null, null);
+            new FinishedSearch(
+                    Outcome.VALID, SearchTotals.NONE, null, List.of(), List.of(), null, null);
 
     static FinishedSearch read(Path path) throws IOException {
         CampaignFolder folder = CampaignFolder.at(path);
         JsonNode record = folder.record();
         String sample = record.path(CampaignFolder.SAMPLE).stringValue(null);
         return new FinishedSearch(
+                folder.verdict(),
                 folder.totals(),
                 NightFolder.JSON.treeToValue(record.path(TimeModesUsed.FIELD), TimeModesUsed.class),
                 folder.findings().read().stream().filter(SavedFinding::hasRun).toList(),

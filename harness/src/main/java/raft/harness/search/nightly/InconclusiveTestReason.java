@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * @param unproven the items of {@code --faults} without a proven fault, and {@link #SEARCH} if its
  *     search proves too little
  * @param isAll whether it lacks nothing else, so that the proofs of other tests can complete it
- * @param sawViolation whether a seed has failed in its search, but not in the repetition. No other
- *     test can undo that
+ * @param sawViolation whether its cluster has stalled, and the same schedule has not passed since.
+ *     No other test can undo that
  */
 public record InconclusiveTestReason(List<String> unproven, boolean isAll, boolean sawViolation) {
     static final String SEARCH = "search";
@@ -27,18 +27,12 @@ public record InconclusiveTestReason(List<String> unproven, boolean isAll, boole
     /**
      * Returns null unless the test or its search has too little evidence, or the checker has given
      * up.
-     *
-     * @param isAccepted whether the test has ended at an accepted finding
      */
-    static @Nullable InconclusiveTestReason of(
-            Results results, boolean isAccepted, FinishedSearch search) {
+    static @Nullable InconclusiveTestReason of(Results results, FinishedSearch search) {
         Outcome verdict = Outcome.of(results.verdict());
-        boolean sawViolation = search.totals().failureCount() > 0;
-        boolean lacksSearch = search.shortfall() != null;
-        // An accepted finding ends a test early, but its search owes the usual evidence.
-        if (isAccepted && lacksSearch) {
-            return new InconclusiveTestReason(List.of(SEARCH), /* isAll= */ true, sawViolation);
-        }
+        boolean sawViolation = results.hasDoubtfulStall();
+        boolean lacksSearch = search.verdict().isInconclusive();
+
         if (!verdict.isInconclusive() && !(verdict == Outcome.VALID && lacksSearch)) {
             return null;
         }

@@ -363,8 +363,9 @@ public final class Night {
                             folder,
                             run.seenBefore(earlier.firstSighting(run), earlier.isStillOpen(run)),
                             results.runs());
-            results.add(kept);
+            // The observer must learn of a violation even if the disk is full.
             observer.ends(kept);
+            results.add(kept);
         }
         return runs;
     }
@@ -380,7 +381,8 @@ public final class Night {
         boolean wasCut = wasOverBudget || observer.stopRequested();
         List<NightRun> undecided =
                 runs.stream()
-                        .filter(run -> wasCut && !run.isViolation() && !run.isValid())
+                        .filter(run ->
+                                wasCut && !run.isViolation() && !run.isValid() && !run.isInDoubt())
                         // What it has finished still counts.
                         .filter(run ->
                                 !(run.wasCut()

@@ -81,7 +81,10 @@ final class NightResults {
         return runs.reversed().stream()
                 .filter(run -> run.round() == round && run.cell().equals(cell.id()))
                 .findFirst()
-                .filter(last -> last.isInconclusive() && last.repetition() < REPETITIONS_MAX)
+                .filter(last ->
+                        last.isInconclusive()
+                                && !last.isInDoubt()
+                                && last.repetition() < REPETITIONS_MAX)
                 .orElse(null);
     }
 

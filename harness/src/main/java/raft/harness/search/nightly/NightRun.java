@@ -139,7 +139,8 @@ public record NightRun(
 
     /** Returns what it counts as. */
     Outcome outcome() {
-        return accepted != null ? Outcome.VALID : Outcome.of(verdict);
+        // Up to version 0.5.0, a test with only an accepted finding kept the verdict "violation".
+        return accepted != null && isViolation() ? Outcome.VALID : Outcome.of(verdict);
     }
 
     /** Returns the accepted findings that the test or its search has shown. */
@@ -276,9 +277,7 @@ public record NightRun(
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */
     @Nullable FailureKey failure() {
-        if (isCanary()
-                || accepted != null
-                || !(isViolation() || verdict.equals(Outcome.ERROR.label()))) {
+        if (isCanary() || passed() || !(isViolation() || verdict.equals(Outcome.ERROR.label()))) {
             return null;
         }
         if (!isViolation()) {
@@ -328,6 +327,12 @@ public record NightRun(
 
     /** Returns whether it lacks evidence because the budget has ended. */
     boolean isOnlyPartial() {
-        return wasCut && isInconclusive() && (gap == null || !gap.sawViolation());
+        return wasCut && isInconclusive() && !isInDoubt();
+    }
+
+    /** Returns whether it may have had a violation, so that no other test can make up for it. */
+    boolean isInDoubt() {
+        return isInconclusive()
+                && (Outcome.of(verdict) == Outcome.UNKNOWN || (gap != null && gap.sawViolation()));
     }
 }

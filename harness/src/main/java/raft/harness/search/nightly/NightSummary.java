@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.explain.report.Durations;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.CoverageGaps;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
@@ -16,7 +17,6 @@ import raft.harness.search.shards.ShardFolders;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -162,16 +162,14 @@ public record NightSummary(
                                 .map(NightRun::cell)
                                 .distinct()
                                 .count();
-        Outcome atLeast =
-                !problems.isEmpty()
-                        ? Outcome.ERROR
-                        : !finished
-                                        || !missing.isEmpty()
-                                        || isSmallPart(tested, options.cells().size())
-                                ? Outcome.INSUFFICIENT_EVIDENCE
-                                : Outcome.VALID;
+        var record = new CommandRecord();
+        evidence.addTo(record);
+        problems.forEach(problem -> record.add(Outcome.ERROR, problem));
+        if (finished && missing.isEmpty() && !isSmallPart(tested, options.cells().size())) {
+            record.end();
+        }
         return new NightSummary(
-                Collections.max(List.of(atLeast, evidence.verdict())).label(),
+                record.outcome().label(),
                 night,
                 options.source(),
                 finished,
@@ -396,7 +394,7 @@ public record NightSummary(
         return new int[] {score, scoreOf};
     }
 
-    public int exitStatus() {
-        return Outcome.of(verdict).exitStatus();
+    public Outcome outcome() {
+        return Outcome.of(verdict);
     }
 }

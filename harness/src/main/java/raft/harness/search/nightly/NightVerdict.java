@@ -3,11 +3,11 @@ package raft.harness.search.nightly;
 import com.google.common.collect.Iterables;
 
 import raft.harness.cluster.ClusterKind;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.Outcome;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +15,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Combines the results of all tests of a nightly run into its verdict.
  *
  * <p>A combination is valid if one of its tests is, or if a test lacks only proofs that others on
- * the same kind of cluster have. A violation or an error always stands.
+ * the same kind of cluster have. A violation, an error or a doubt always stands.
  */
 final class NightVerdict {
     private final List<NightRun> tests;
@@ -36,15 +35,12 @@ final class NightVerdict {
                         byCell.computeIfAbsent(test.cell(), _ -> new ArrayList<>()).add(test));
     }
 
-    Outcome verdict() {
-        return Stream.concat(
-                        Stream.of(
-                                neverProven().isEmpty() && byCell.isEmpty() == tests.isEmpty()
-                                        ? Outcome.VALID
-                                        : Outcome.INSUFFICIENT_EVIDENCE),
-                        byCell.keySet().stream().map(this::verdict))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
+    /** Adds the verdict of each combination, and the proofs that all tests together lack. */
+    void addTo(CommandRecord record) {
+        byCell.keySet().forEach(cell -> record.add(verdict(cell), cell));
+        if (!neverProven().isEmpty() || byCell.isEmpty() != tests.isEmpty()) {
+            record.add(Outcome.INSUFFICIENT_EVIDENCE, "");
+        }
     }
 
     /** Returns the verdict of a combination that has a test. */
@@ -56,7 +52,7 @@ final class NightVerdict {
         NightRun worst = NightRun.worst(own);
         boolean isSettled =
                 worst.isInconclusive()
-                        && own.stream().noneMatch(test -> gap(test).sawViolation())
+                        && own.stream().noneMatch(NightRun::isInDoubt)
                         && own.stream()
                                 .anyMatch(test ->
                                         test.passed()

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.RunParameters;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.FaultTotals;
 import raft.harness.judge.FindingSignature;
@@ -130,9 +131,13 @@ record PlannedTest(
         }
     }
 
-    /** Returns the record of a search or a test that has left no results. */
-    NightRun failed(String reason, FinishedSearch search, Ending ending) {
-        return ofTest(results(Outcome.ERROR, reason), search, ending);
+    /**
+     * Returns the record of a search or a test that has left no results. Only its exit status may
+     * show a violation.
+     */
+    NightRun failed(boolean hadViolation, String reason, FinishedSearch search, Ending ending) {
+        return ofTest(
+                results(hadViolation ? Outcome.VIOLATION : Outcome.ERROR, reason), search, ending);
     }
 
     /** Returns the record of a search after which there was no time for the test. */
@@ -165,7 +170,9 @@ record PlannedTest(
                         messages.isObject()
                                 ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
                                 : CoverageTotals.NONE,
-                        accepted.isObject() && plantedBug == null
+                        accepted.isObject()
+                                        && plantedBug == null
+                                        && search.verdict() != Outcome.VIOLATION
                                 ? NightFolder.JSON.treeToValue(accepted, AcceptedFinding.class)
                                 : null);
         return record(shown, search, ending);
@@ -223,8 +230,9 @@ record PlannedTest(
                         : Iterables.getFirst(results.signatures(), null);
         String shortfall = finding == null ? search.shortfall() : null;
         Outcome own = finding != null ? Outcome.VIOLATION : Outcome.of(results.verdict());
-        Outcome verdict =
-                shortfall != null && own == Outcome.VALID ? Outcome.INSUFFICIENT_EVIDENCE : own;
+        CommandRecord both = CommandRecord.of(own);
+        both.add(search.verdict(), "");
+        Outcome verdict = both.outcome();
         return new NightRun(
                 verdict.label(),
                 Math.max(0, results.operations()),
@@ -261,9 +269,7 @@ record PlannedTest(
                 finding != null ? finding.count() : own == Outcome.VIOLATION ? 1 : 0,
                 finding != null ? searched : searched.plus(results.provenFaults()),
                 repetition,
-                finding != null
-                        ? null
-                        : InconclusiveTestReason.of(results, shown.accepted != null, search),
+                finding != null ? null : InconclusiveTestReason.of(results, search),
                 search.time(),
                 shown.diagnosis == null || plantedBug != null
                         ? shown.diagnosis

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.Outcome;
 import raft.harness.search.SavedFinding;
 import raft.harness.support.files.ShellWords;
 
@@ -49,6 +50,7 @@ final class Turn {
     private String command = "";
     private String problem = "";
     private boolean wasKilled;
+    private boolean hadViolation;
 
     /**
      * @param allowedMillis when the budget stops it
@@ -92,7 +94,15 @@ final class Turn {
         if (wasOverBudget() || clock.stopRequested()) {
             return List.of(planned.withoutTest(search, ending(wallSeconds(), wasOverBudget())));
         }
-        return List.of(wasKilled ? failed(search) : test(search, fittingTestMillis()));
+        NightRun tested = wasKilled ? failed(search) : test(search, fittingTestMillis());
+        // The night drops the error of a test that it has stopped, but must keep the doubt of its
+        // search.
+        boolean hidesDoubt =
+                search.verdict() == Outcome.UNKNOWN
+                        && tested.outcome() == Outcome.ERROR
+                        && (wasKilled || clock.stopRequested());
+        return List.of(
+                hidesDoubt ? planned.withoutTest(search, ending(wallSeconds(), true)) : tested);
     }
 
     /** Returns whether the end of the budget has stopped its last process. */
@@ -157,6 +167,9 @@ final class Turn {
                     Duration.ofMillis(limitMillis).minusNanos(System.nanoTime() - begunNanos);
             Night.Finished ended = launcher.launch(all, log, Comparators.max(Duration.ZERO, left));
             wasKilled = ended.exitStatus() < 0;
+            hadViolation =
+                    Outcome.ofStatus(ended.exitStatus()) == Outcome.VIOLATION
+                            && ended.objects().stream().anyMatch(Turn::isViolation);
             problem =
                     wasKilled
                             ? "the " + name + " exceeded its time limit and was killed"
@@ -174,8 +187,13 @@ final class Turn {
         }
     }
 
+    private static boolean isViolation(JsonNode printed) {
+        return printed.path("verdict").asString("").equals(Outcome.VIOLATION.label());
+    }
+
     private NightRun failed(FinishedSearch search) {
-        return planned.failed(problem + ": " + lastLine(), search, ending(wallSeconds(), false));
+        return planned.failed(
+                hadViolation, problem + ": " + lastLine(), search, ending(wallSeconds(), false));
     }
 
     private PlannedTest.Ending ending(double wallSeconds, boolean wasCut) {

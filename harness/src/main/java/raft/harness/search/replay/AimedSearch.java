@@ -40,8 +40,8 @@ public final class AimedSearch implements AutoCloseable {
     private final FindingOrigin origin;
     private final ScenarioRunner.Conditions conditions;
 
-    /** Stale reads that only fast clocks cause would end each cluster. */
-    private volatile boolean hasDoubtfulReads;
+    /** The stale reads of another bug, or of fast clocks, would end each cluster. */
+    private volatile boolean hasStaleReads;
 
     private AimedSearch(
             ScenarioRunner runner,
@@ -126,7 +126,7 @@ public final class AimedSearch implements AutoCloseable {
     @Nullable ReplayRun play(RunVariation variation, ReplayAgenda agenda, RunHandle handle)
             throws IOException, InterruptedException {
         var feeder = new AimedFeeder(round, episodes, agenda, variation.seedOffset());
-        boolean endsAtWrongAnswer = !hasDoubtfulReads;
+        boolean endsAtWrongAnswer = !hasStaleReads;
         RunResult run =
                 runner.run(
                         feeder.start,
@@ -139,13 +139,11 @@ public final class AimedSearch implements AutoCloseable {
             return ReplayRun.discard(run);
         }
         boolean isCertain = seen == null || seen.isCertain();
-        boolean isDoubtfulRead =
-                !isCertain && Objects.requireNonNull(seen).kind() == FindingKind.STALE_READ;
-        if (isDoubtfulRead) {
-            hasDoubtfulReads = true;
+        if (seen != null && seen.kind() == FindingKind.STALE_READ) {
+            hasStaleReads = true;
         }
-        // Only a stale read lets the run go on, and hides no other violation.
-        boolean wasWhole = seen == null || (isDoubtfulRead && !endsAtWrongAnswer);
+        // A wrong answer may have ended the cluster in the middle of a turn.
+        boolean wasWhole = !endsAtWrongAnswer || run.results().explanation() == null;
         return new ReplayRun(
                 variation,
                 run.outcome(),

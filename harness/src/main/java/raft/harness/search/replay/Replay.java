@@ -2,11 +2,14 @@ package raft.harness.search.replay;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.search.Deadline;
 import raft.harness.search.RunHandle;
 import raft.harness.search.RunPool;
 import raft.harness.search.SearchListener;
+import raft.harness.search.kept.KeptFindings;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.support.files.FileTools;
 import raft.harness.support.text.Plural;
 
@@ -45,6 +48,8 @@ public final class Replay {
     private final List<ReplayRun> runs = new ArrayList<>();
     private final List<RunPool.Job> running = new ArrayList<>();
     private final long bornNanos = System.nanoTime();
+    private ReplaySightings sightings;
+    private @Nullable ProcessRunPool atTrueSpeed;
     private int clusterCount;
 
     /**
@@ -65,6 +70,20 @@ public final class Replay {
         this.agenda = new ReplayAgenda(quota);
         this.pool = pool;
         this.listener = listener;
+        this.sightings =
+                new ReplaySightings(
+                        new CommandRecord(), baseline.finding(), KeptFindings.NONE, false);
+    }
+
+    /**
+     * Makes it the replay of a command, whose verdict it decides.
+     *
+     * @param clusters repeat what only fast clocks have shown; null if no run has fast clocks
+     */
+    Replay deciding(ReplaySightings ofCommand, @Nullable ProcessRunPool clusters) {
+        sightings = ofCommand;
+        atTrueSpeed = clusters;
+        return this;
     }
 
     /** Plays runs in memory one after the other, and tells the user nothing. */
@@ -95,12 +114,18 @@ public final class Replay {
         ReplayRun exact = playAlone(RunVariation.EXACT, end);
         if (exact == null) {
             pool.abortAll();
+            takeEnded();
             return null;
         }
+        var _ = sightings.add(exact);
         ReplayBaseline.Likeness likeness = baseline.likeness(exact);
         if (likeness != ReplayBaseline.Likeness.SAME && baseline.hasOtherEnvironment()) {
             listener.tell("trying again with the date, paths and variables of the original run");
             ReplayRun restored = playRestored(end);
+            if (restored != null && restored.shows(null)) {
+                var _ = sightings.add(restored);
+                runs.add(restored);
+            }
             if (restored != null
                     && restored.outcome() == Outcome.ERROR
                     && restored.saved() != null) {
@@ -113,7 +138,8 @@ public final class Replay {
                 likeness = ReplayBaseline.Likeness.SAME;
             }
         }
-        runs.add(exact);
+        runs.remove(exact);
+        runs.addFirst(exact);
 
         agenda.giveBack(FixEvidence.OCCASION.minus(exact.evidence()));
         if (exact.outcome() != Outcome.ERROR) {
@@ -121,8 +147,20 @@ public final class Replay {
         }
         pool.abortAll();
         takeEnded();
-        return new ReplayResult(
-                baseline, quota, player.mode(), likeness, List.copyOf(runs), listener.isStopped());
+        if (atTrueSpeed != null) {
+            runs.addAll(sightings.confirm(atTrueSpeed, listener));
+        }
+        var result =
+                new ReplayResult(
+                        baseline,
+                        quota,
+                        player.mode(),
+                        likeness,
+                        List.copyOf(runs),
+                        sightings,
+                        listener.isStopped());
+        result.endRecord();
+        return result;
     }
 
     private @Nullable ReplayRun playRestored(Deadline end) throws InterruptedException {
@@ -216,8 +254,9 @@ public final class Replay {
         running.removeIf(job -> !pool.isRunning(job));
         for (ReplayRun run = ended.poll(); run != null; run = ended.poll()) {
             runs.add(run);
-            // Hundreds of valid runs could fill the disk.
-            if (run.saved() != null && run.outcome() != Outcome.VIOLATION) {
+            boolean isNeeded = sightings.add(run) || (run.shows(null) && !quota.checksFix());
+            // Hundreds of runs could fill the disk.
+            if (run.saved() != null && !isNeeded) {
                 FileTools.deleteTree(run.saved().folder());
             }
         }
@@ -230,20 +269,7 @@ public final class Replay {
                         .toList();
         long testedCount = tries.stream().filter(ReplayRun::wasTested).count();
         boolean isUseless = tries.size() - testedCount >= USELESS_RUNS_MAX * (testedCount + 1);
-        return isUseless
-                || runs.stream().anyMatch(run -> run.shows(baseline.finding()) || rulesOutFix(run));
-    }
-
-    /**
-     * One mistake can have several signatures, so nothing shows a fix after any violation. A few
-     * more runs of one plan may still show the saved finding itself.
-     */
-    private boolean rulesOutFix(ReplayRun run) {
-        return quota.checksFix()
-                && run.shows(null)
-                && run.isCertain()
-                && (run.variation().kind() == RunVariation.Kind.SEARCH
-                        || runs.size() >= USELESS_RUNS_MAX);
+        return isUseless || runs.stream().anyMatch(run -> run.shows(baseline.finding()));
     }
 
     private String progress(FixEvidence begun) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FindingSignature;
 import raft.harness.plan.FailureRate;
 import raft.harness.run.RunFolder;
@@ -16,6 +17,8 @@ import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
+import raft.harness.search.kept.KeptFindings;
+import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -30,6 +33,13 @@ import java.util.stream.Stream;
  * ReplayPlayers} play, and keeps those that matter.
  */
 public final class ReplayLauncher {
+
+    /**
+     * Where the violations of a replay go, and which of them the user has accepted.
+     *
+     * @param acceptsOwn see {@link ReplaySightings#acceptsOwn}
+     */
+    public record Judging(CommandRecord record, KeptFindings kept, boolean acceptsOwn) {}
 
     private final SavedFailure source;
     private final ReplayOptions options;
@@ -48,21 +58,27 @@ public final class ReplayLauncher {
     }
 
     /**
+     * @return null if it was stopped during its first run
      * @throws IOException with one sentence for the user
      * @throws IllegalArgumentException with one sentence, if the saved files do not fit the nodes
      */
-    public static ReplayResult run(
-            Subject subject, SavedFailure source, ReplayOptions options, SearchListener listener)
+    public static @Nullable ReplayResult run(
+            Subject subject,
+            SavedFailure source,
+            ReplayOptions options,
+            SearchListener listener,
+            Judging judging)
             throws IOException, InterruptedException {
         ReplayLauncher replayLauncher = new ReplayLauncher(source, options, listener);
         try {
-            return replayLauncher.run(subject);
+            return replayLauncher.run(subject, judging);
         } finally {
             pointLatest(options.root(), replayLauncher.latest);
         }
     }
 
-    private ReplayResult run(Subject given) throws IOException, InterruptedException {
+    private @Nullable ReplayResult run(Subject given, Judging judging)
+            throws IOException, InterruptedException {
         Subject subject = players.prepared(given);
         ReplayBaseline baseline = ReplayBaseline.of(source, subject);
         FindingSignature finding = source.finding();
@@ -75,9 +91,11 @@ public final class ReplayLauncher {
 
         baseline.otherImages().forEach(listener::tell);
         Deadline end = options.budget() == null ? null : Deadline.after(options.budget());
-        try (RunPool pool = new RunPool(listener);
-                PlanPlayer player = players.player(subject, end);
-                AimedSearch search = players.search(subject)) {
+        try (PlanPlayer player = players.player(subject, end);
+                AimedSearch search = players.search(subject);
+                ProcessRunPool clusters =
+                        subject.mode().repeatsExactly() ? null : players.pool(subject);
+                RunPool pool = clusters == null ? new RunPool(listener) : clusters) {
             ExecutionMode mode = player.mode();
             ReplayResult result =
                     new Replay(
@@ -87,14 +105,21 @@ public final class ReplayLauncher {
                                     quota(mode, search != null, end),
                                     pool,
                                     listener)
+                            .deciding(
+                                    new ReplaySightings(
+                                            judging.record,
+                                            finding,
+                                            judging.kept,
+                                            judging.acceptsOwn),
+                                    clusters)
                             .play(
                                     mode.repeatsExactly() ? SearchOptions.usualVirtualWidth() : 1,
                                     Deadline.NEVER);
             keep(result, subject, pool);
             if (result == null) {
-                throw new IOException(
-                        "interrupted before the first run had ended; let it finish, or raise"
-                                + " --deadline");
+                listener.print(
+                        "NOT ENOUGH EVIDENCE: the replay was stopped before its first run had"
+                                + " ended; let it finish, or raise --deadline.");
             }
             return result;
         }

@@ -14,6 +14,7 @@ import raft.harness.plan.episodes.FindingOrigin;
 import raft.harness.search.Finding;
 import raft.harness.search.FindingPrecondition;
 import raft.harness.search.RunResult;
+import raft.harness.search.kept.AcceptedFinding;
 
 import java.io.IOException;
 import java.util.List;
@@ -24,10 +25,16 @@ import java.util.stream.Stream;
 /** Decides what the runs of a {@link Replay} prove. No other class does. */
 public final class ReplayResult {
 
-    /** The four ways in which a replay ends. */
+    /** The ways in which a replay ends. */
     public enum Kind {
         CAME_BACK,
         FIXED,
+
+        /** The original had no finding. */
+        PASSED,
+
+        /** Nobody claims that an accepted finding is fixed, so its replay owes no proof of that. */
+        STILL_ACCEPTED,
         NOT_SHOWN,
         DIVERGED;
 
@@ -47,6 +54,7 @@ public final class ReplayResult {
     final ReplayBaseline.Likeness likeness;
     final boolean wasStopped;
     private final List<ReplayRun> runs;
+    final ReplaySightings sightings;
 
     /**
      * @param runs the exact one first
@@ -57,7 +65,9 @@ public final class ReplayResult {
             ExecutionMode mode,
             ReplayBaseline.Likeness likeness,
             List<ReplayRun> runs,
+            ReplaySightings sightings,
             boolean wasStopped) {
+        this.sightings = sightings;
         this.baseline = baseline;
         this.quota = quota;
         this.mode = mode;
@@ -70,41 +80,35 @@ public final class ReplayResult {
         if ((baseline.hasFailed() || baseline.source().isUntried()) && shown() != null) {
             return Kind.CAME_BACK;
         }
-        if (showsFix()) {
-            return Kind.FIXED;
+        if (outcome() == Outcome.VALID) {
+            return showsFix()
+                    ? Kind.FIXED
+                    : baseline.hasFailed() ? Kind.STILL_ACCEPTED : Kind.PASSED;
         }
         return hasDiverged() && !baseline.change().isCertain() ? Kind.DIVERGED : Kind.NOT_SHOWN;
     }
 
-    /** Returns the verdict, which gives the exit status. */
     public Outcome outcome() {
-        if (shown() != null || other() != null) {
-            return Outcome.VIOLATION;
-        }
-        if (exact().outcome() == Outcome.ERROR) {
-            return Outcome.ERROR;
-        }
-        if (passCount() == 0) {
-            return exact().outcome() == Outcome.UNKNOWN
-                    ? Outcome.UNKNOWN
-                    : Outcome.INSUFFICIENT_EVIDENCE;
-        }
-        if (!baseline.hasFailed() || showsFix()) {
-            return Outcome.VALID;
-        }
-        boolean isDoubtful =
-                switch (baseline.change().state()) {
-                    case CHANGED -> false;
-                    case UNCHANGED -> true;
-                    // In one simulation, only other code gives other events.
-                    case UNKNOWN ->
-                            baseline.isOfOtherSimulation()
-                                    || (hasDiverged() && mode.usesScheduler());
-                };
-        return isDoubtful || wasStopped ? Outcome.UNKNOWN : Outcome.VALID;
+        return sightings.record.outcome();
     }
 
-    private boolean showsFix() {
+    /** Adds to the record whether the runs have given what the replay owed. */
+    void endRecord() {
+        boolean isDone =
+                baseline.hasFailed()
+                        ? showsFix() || (sightings.acceptsOwn && !wasStopped)
+                        : passCount() > 0
+                                && !wasStopped
+                                && !(hasDiverged() && !baseline.change().isCertain());
+        if (!isDone) {
+            sightings.record.add(
+                    passCount() == 0 ? Outcome.INSUFFICIENT_EVIDENCE : Outcome.UNKNOWN, "");
+        }
+        sightings.record.end();
+    }
+
+    /** Returns whether the saved finding is gone. Others may still stand. */
+    boolean showsFix() {
         boolean mayBeFixed =
                 switch (baseline.change().state()) {
                     case CHANGED -> true;
@@ -114,7 +118,6 @@ public final class ReplayResult {
         return baseline.hasFailed()
                 && mayBeFixed
                 && shown() == null
-                && other() == null
                 && evidence().covers(quota.needed());
     }
 
@@ -139,12 +142,13 @@ public final class ReplayResult {
         return runs.stream().filter(run -> run.shows(baseline.finding())).findFirst().orElse(null);
     }
 
-    /** Returns the first run with only other findings, or null. */
+    /** Returns the first run with only other findings that nobody has accepted, or null. */
     public @Nullable ReplayRun other() {
-        return runs.stream()
-                .filter(run -> run.shows(null) && run.isCertain() && !run.shows(baseline.finding()))
-                .findFirst()
-                .orElse(null);
+        return sightings.other();
+    }
+
+    public List<AcceptedFinding> accepted() {
+        return sightings.accepted();
     }
 
     /**

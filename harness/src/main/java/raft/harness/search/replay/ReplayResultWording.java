@@ -1,19 +1,26 @@
 package raft.harness.search.replay;
 
+import com.google.common.collect.Streams;
+
 import raft.checker.history.Value;
+import raft.harness.explain.report.RepeatCommand;
 import raft.harness.explain.report.ReplayDivergence;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.explain.report.ShortPath;
 import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.FailureRate;
 import raft.harness.plan.SavedNodeEnvironment;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
+import raft.harness.search.kept.AcceptedFinding;
 import raft.harness.subject.ProgramDigest;
+import raft.harness.support.files.ShellWords;
 import raft.harness.support.text.Plural;
 import raft.harness.virtual.sim.Divergence;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -25,9 +32,42 @@ public record ReplayResultWording(ReplayResult result) {
 
     /** Returns the sentences that lead to the result. */
     public List<String> details() throws IOException {
-        return Stream.of(likeness(), counts(), olderPlan(), caveat(), otherFinding())
+        return Streams.concat(
+                        Stream.of(likeness(), counts(), olderPlan(), caveat(), otherFinding()),
+                        result.accepted().stream().map(AcceptedFinding::line),
+                        trouble())
                 .filter(sentence -> !sentence.isEmpty())
                 .toList();
+    }
+
+    private Stream<String> trouble() {
+        return result.outcome() == Outcome.VIOLATION || result.exact().outcome() == Outcome.ERROR
+                ? Stream.empty()
+                : result.sightings.record.reasons().stream()
+                        .map(reason -> "In doubt: " + reason + ".");
+    }
+
+    /**
+     * Returns the lines that tell how to set another finding aside; none if no other one stands.
+     */
+    public List<String> waysOn() {
+        ReplayRun other = result.shown() == null ? result.other() : null;
+        if (other == null || other.saved() == null || !result.baseline.hasFailed()) {
+            return List.of();
+        }
+        List<String> lines =
+                new ArrayList<>(
+                        List.of(
+                                "If that is another bug, accept it, and replay again:",
+                                "  "
+                                        + ShellWords.lab("findings accept ")
+                                        + ShortPath.argument(other.saved().folder())
+                                        + " --reason 'still open'"));
+        if (other.signatures().stream().allMatch(FindingSignature::isOnlyStale)) {
+            lines.add("Or add --waive fresh-reads to raft.options.");
+        }
+        lines.add("To replay again: " + RepeatCommand.of(result.baseline.source().path()));
+        return List.copyOf(lines);
     }
 
     /** Returns what became of the failure, for a search that has replayed it first. */
@@ -54,6 +94,11 @@ public record ReplayResultWording(ReplayResult result) {
                 switch (result.kind()) {
                     case CAME_BACK -> cameBack(Objects.requireNonNull(result.shown()));
                     case FIXED -> change() + ", and the finding showed on none of " + occasions();
+                    case PASSED ->
+                            result.baseline.source().isUntried()
+                                    ? "this run has no violation"
+                                    : "the original had no finding, and this replay has none";
+                    case STILL_ACCEPTED -> "it has not shown this time, which proves no fix";
                     case DIVERGED -> "this is not the original run, so it says nothing about a fix";
                     case NOT_SHOWN -> whyNotShown();
                 };
@@ -89,16 +134,19 @@ public record ReplayResultWording(ReplayResult result) {
     }
 
     private String whyNotShown() {
-        if (result.baseline.source().isUntried()) {
-            return "one run without a saved finding shows no fix";
-        }
+
         if (!result.baseline.hasFailed()) {
             return result.outcome() == Outcome.VIOLATION
                     ? "the original had no finding, but this replay has one"
-                    : "the original had no finding to look for";
+                    : "the original had no finding, and this replay has no verdict";
         }
         if (result.other() != null) {
-            return "another finding has shown, which may be the same bug";
+            return result.showsFix()
+                    ? "it is gone, but another finding stands, which may be the same bug"
+                    : "another finding has shown, which may be the same bug";
+        }
+        if (result.showsFix()) {
+            return "it is gone, but a run has left the result in doubt";
         }
         if (result.passCount() == 0) {
             return "no run could have shown the finding";
@@ -250,7 +298,7 @@ public record ReplayResultWording(ReplayResult result) {
         if (result.baseline.change().state() == ProgramChange.State.UNCHANGED) {
             return "The lab sees no change in the program; docs/replay.md says which files count.";
         }
-        if (result.other() != null) {
+        if (result.showsFix() || result.kind() == ReplayResult.Kind.STILL_ACCEPTED) {
             return "";
         }
         if (result.evidence().covers(quota.needed())) {
@@ -282,11 +330,7 @@ public record ReplayResultWording(ReplayResult result) {
 
     private String otherFinding() {
         FindingSignature saved = result.baseline.finding();
-        ReplayRun suspected = result.firstViolation();
-        if (suspected != null && result.outcome() != Outcome.VIOLATION) {
-            return "Not counted: %s with fast clocks; 'raft search' tries that at normal speed."
-                    .formatted(suspected.signatures().getFirst().words());
-        }
+
         ReplayRun other = result.shown() == null ? result.other() : null;
         return saved == null || other == null ? "" : saved.otherFinding(other.signatures());
     }

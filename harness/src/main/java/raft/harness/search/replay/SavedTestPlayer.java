@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.report.Results;
 import raft.harness.faults.FaultPlan;
+import raft.harness.judge.FindingSignature;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.plan.SavedTestSettings;
@@ -41,6 +42,11 @@ public final class SavedTestPlayer implements PlanPlayer {
     private final Set<String> runIds = Sets.newConcurrentHashSet();
 
     /**
+     * Whether its runs go on after a wrong answer, as the original did or as another bug demands.
+     */
+    private volatile boolean playsOn;
+
+    /**
      * @param scenarios null unless the lab delivers the nodes' messages
      */
     SavedTestPlayer(
@@ -56,6 +62,8 @@ public final class SavedTestPlayer implements PlanPlayer {
         this.scenarios = scenarios;
         this.options = options;
         this.listener = listener;
+        SavedTestSettings original = source.settings();
+        this.playsOn = original != null && Boolean.TRUE.equals(original.playsOn());
     }
 
     @Override
@@ -67,15 +75,34 @@ public final class SavedTestPlayer implements PlanPlayer {
     public @Nullable ReplayRun play(RunVariation variation, RunHandle handle)
             throws IOException, InterruptedException {
         Settings varied = settings(variation);
+        boolean hasPlayedOn = playsOn;
         RunResult saved = play(varied, variation, handle);
+        if (saved != null && !hasPlayedOn && wasCutByOtherFinding(saved)) {
+            playsOn = true;
+            RunResult whole = play(varied, variation, handle);
+            // In real time, the wrong answer may not come again, but it has happened.
+            boolean isBetter = whole != null && !whole.signatures().isEmpty();
+            var _ = ReplayRun.discard(isBetter ? saved : whole);
+            saved = isBetter ? whole : saved;
+        }
         return saved == null
                 ? null
                 : ReplayRun.of(
                         variation,
                         saved,
-                        saved.outcome() == Outcome.VALID
+                        saved.results().withoutViolations() == Outcome.VALID
+                                && !saved.mayHide(source.finding())
                                 && (varied.asked().availability() != null
                                         || !source.brokeAvailability()));
+    }
+
+    private boolean wasCutByOtherFinding(RunResult run) {
+        FindingSignature finding = source.finding();
+        return finding != null
+                && !mode().runsInMemory()
+                && run.results().explanation() != null
+                && !run.results().hasFinalPhase()
+                && !finding.isAmong(run.signatures());
     }
 
     /**
@@ -122,6 +149,9 @@ public final class SavedTestPlayer implements PlanPlayer {
                         .with(
                                 SubjectRunDefaults.Trait.OWNS_PLAN,
                                 !variation.isExact() && varied.plan() != null);
+        if (playsOn) {
+            policy = policy.with(SubjectRunDefaults.Trait.ENDS_AT_VIOLATION, false);
+        }
         SavedTestSettings original = source.settings();
         if (original != null && !original.selfTest()) {
             policy = policy.with(SubjectRunDefaults.Trait.TESTS_CLIENT, false);

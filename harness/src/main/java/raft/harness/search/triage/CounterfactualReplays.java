@@ -20,6 +20,7 @@ import raft.harness.search.Finding;
 import raft.harness.search.PlanParts;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
+import raft.harness.search.replay.RealTimeConfirmation;
 import raft.harness.search.warm.ProcessRunPool;
 import raft.harness.search.warm.ScenarioRunner;
 import raft.harness.support.files.FileFormat;
@@ -79,15 +80,11 @@ final class CounterfactualReplays {
     }
 
     private void playInRealTime() throws IOException, InterruptedException {
-        var real = new RealTimeConfirmation(finding, pool, Duration.ZERO, _ -> {});
+        var real = new RealTimeConfirmation(finding, pool, Duration.ZERO);
         listener.tell(
                 "running its schedule in real time for up to %d s"
                         .formatted(Math.round(real.deadline.secondsLeft())));
-        while (!real.advance() && !listener.isStopped()) {
-            listener.progress("running its schedule in real time");
-            pool.poll();
-        }
-        pool.abortAll();
+        real.await(listener, "running its schedule in real time");
         boolean hasFailed = real.confirmed() != null;
         ReplayExperiment.Kind kind =
                 hasFailed || real.hasPassed()

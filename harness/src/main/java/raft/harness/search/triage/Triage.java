@@ -6,14 +6,16 @@ import com.google.common.collect.Sets;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
+import raft.harness.judge.CommandRecord;
+import raft.harness.judge.CommandRecord.Dismissal;
 import raft.harness.judge.FindingKind;
 import raft.harness.judge.FindingSignature;
+import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.search.Deadline;
 import raft.harness.search.EpisodeScript;
 import raft.harness.search.Finding;
 import raft.harness.search.FindingPrecondition;
-import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
@@ -30,7 +32,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -64,18 +65,15 @@ public final class Triage {
     private final SearchListener observer;
     private final DoubleSupplier seconds;
     private final Deque<Finding> certain = new ArrayDeque<>();
-    private final Deque<Finding> suspicions = new ArrayDeque<>();
-    private final List<RealTimeConfirmation> confirmations = new ArrayList<>();
+    private final Sightings sightings;
+    private final Suspicions suspicions;
     private final List<Finding> findings = new ArrayList<>();
 
     /** The findings before shrinking, which may have had more preconditions. */
     private final List<Finding> seenAs = new ArrayList<>();
 
-    private final Map<FindingKind, WarmSearchResults.Unconfirmed> unconfirmed =
-            new EnumMap<>(FindingKind.class);
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
-    private final Set<FindingKind> triedKinds = EnumSet.noneOf(FindingKind.class);
     private final Causes causes = new Causes();
     private final Map<AcceptedFinding, Finding> accepted = new LinkedHashMap<>();
 
@@ -91,6 +89,13 @@ public final class Triage {
     private boolean hasRecurred;
     private boolean endsSearch;
     private int deepCount;
+
+    /** Whether a violation needs a repetition at true speed. */
+    private enum Trust {
+        BY_ITS_RUN,
+        REPEATED,
+        DOUBTFUL
+    }
 
     /** The part of the machine that the replays of a finding get. */
     public interface Room {
@@ -108,30 +113,78 @@ public final class Triage {
             SearchOptions options,
             ProcessRunPool pool,
             SearchListener observer,
+            CommandRecord record,
             DoubleSupplier seconds) {
         this.seconds = seconds;
         this.options = options;
         this.pool = pool;
         this.shrunk = new ShrunkSightings(options.kept());
         this.observer = observer;
+        this.sightings = new Sightings(record);
+        this.suspicions =
+                new Suspicions(pool, sightings, observer, sure -> take(sure, Trust.REPEATED));
+        pool.setWitness(sightings::add);
         waived.addAll(options.waived());
     }
 
     /** Takes the violation of a run. */
-    public void saw(Finding seen, Deadline budget) throws IOException {
+    public void saw(Finding seen) throws IOException {
+        take(seen, Trust.BY_ITS_RUN);
+    }
+
+    /**
+     * Takes a run that has asked for more than the store has promised, such as large values. Only a
+     * wrong answer counts there.
+     */
+    public void sawBeyondPromises(RunResult run) throws IOException {
+        FindingSignature wrong =
+                run.signatures().stream()
+                        .filter(one -> Rules.named(one.rule()).isOfHistory())
+                        .findFirst()
+                        .orElse(null);
+        if (wrong == null) {
+            sightings.dismiss(run, Dismissal.WAIVED);
+        } else if (wrong.kind() == FindingKind.STALE_READ && options.kept().mayCover(wrong)) {
+            // No acceptance fits a run that has also stalled. The usual clusters judge stale reads.
+            sightings.dismiss(run, Dismissal.ACCEPTED);
+        } else {
+            saw(Finding.of(run, wrong));
+        }
+    }
+
+    /** Takes the violations that nobody has passed on, such as those of a trial. */
+    public void takeStrays() throws IOException {
+        for (RunResult run : sightings.strays()) {
+            Finding seen = Objects.requireNonNull(Finding.of(run));
+            // If the search has left virtual time, the program does not repeat there, or does not
+            // work.
+            boolean isDoubtful = seen.mayBeOfSimulation() && !pool.mode().usesScheduler();
+            take(seen, isDoubtful ? Trust.DOUBTFUL : Trust.BY_ITS_RUN);
+        }
+    }
+
+    private void take(Finding seen, Trust trust) throws IOException {
+        sightings.claim(seen.run());
         causes.learn(seen);
         hasRecurred |= seen.isSame(present);
         KeptFindings.Match match = options.kept().match(seen.run().folder());
         if (match == null) {
             ShrunkSightings.Look look = shrunk.lookOf(seen.run().folder());
             if (look == null || shrunk.covering(look) == null) {
-                consider(seen, budget);
+                consider(seen, trust);
+            } else {
+                sightings.dismiss(seen.run(), Dismissal.ACCEPTED);
             }
             return;
         }
         accept(match.finding(), seen);
-        for (FindingSignature other : match.others()) {
-            consider(Finding.of(seen.run(), other), budget);
+        List<FindingSignature> others =
+                match.others().stream().filter(seen.run().signatures()::contains).toList();
+        if (others.isEmpty()) {
+            sightings.dismiss(seen.run(), Dismissal.ACCEPTED);
+        }
+        for (FindingSignature other : others) {
+            consider(Finding.of(seen.run(), other), trust);
         }
     }
 
@@ -141,7 +194,7 @@ public final class Triage {
         }
     }
 
-    private void consider(Finding seen, Deadline budget) throws IOException {
+    private void consider(Finding seen, Trust trust) throws IOException {
         if (findings.stream().anyMatch(one -> !one.isSame(seen) && explains(one, seen))
                 && symptoms.add(seen.signature())) {
             observer.tell("the same wrong step also leads to " + seen.title());
@@ -157,23 +210,17 @@ public final class Triage {
                     "it has stale reads too, so the search goes on as with --waive "
                             + Promise.labels(waived));
         }
-        // An abort can look like a crash or a stall.
-        if (!isNews(seen)
-                || (seen.run().wasAborted()
-                        && !seen.kind().countsAtAnySpeed()
-                        && seen.run().results().explanation() == null)) {
+        Promise needed = neededPromise(seen);
+        if (needed != null && options.waived().contains(needed)) {
+            sightings.dismiss(seen.run(), Dismissal.WAIVED);
+        }
+        if (!isNews(seen)) {
             return;
         }
-        if (seen.isCertain()) {
+        if (trust == Trust.REPEATED || (trust == Trust.BY_ITS_RUN && seen.isCertain())) {
             addCertain(seen);
-            return;
-        }
-        unconfirmed.putIfAbsent(seen.kind(), new WarmSearchResults.Unconfirmed(seen, false));
-        if (!seen.run().wasAborted()) {
-            // The newest run of a bug replaces the one that still waits.
-            suspicions.removeIf(one -> one.explains(seen) && seen.explains(one));
+        } else {
             suspicions.add(seen);
-            confirmNext(budget);
         }
     }
 
@@ -183,6 +230,7 @@ public final class Triage {
                 announced.keySet().stream()
                         .noneMatch(one -> one.isSame(sure) || options.failsFast());
         certain.add(sure);
+        sightings.confirm(sure.run());
         if (isNew && isNews(sure)) {
             var _ = announce(sure);
         }
@@ -202,35 +250,6 @@ public final class Triage {
                     .forEach(observer::tell);
         }
         return Objects.requireNonNull(announced.get(sure));
-    }
-
-    private void confirmNext(Deadline budget) throws IOException {
-        suspicions.removeIf(one -> !isNews(one) || budget.hasPassed());
-        Finding seen = suspicions.stream().filter(this::mayBeConfirmedNow).findFirst().orElse(null);
-        if (seen == null || !certain.isEmpty() || present != null) {
-            return;
-        }
-        suspicions.remove(seen);
-        boolean isRepeated = !triedKinds.add(seen.kind());
-        double patience =
-                isRepeated
-                        ? Math.min(budget.secondsLeft(), Math.ceil(seen.run().results().seconds()))
-                        : 0;
-        RealTimeConfirmation one =
-                new RealTimeConfirmation(
-                        seen, pool, Duration.ofSeconds((long) patience), this::addCertain);
-        confirmations.add(one);
-        double limit =
-                Math.min(one.deadline.secondsLeft(), budget.plus(RunPool.GRACE).secondsLeft());
-        observer.tell(
-                "saw %s; trying it at normal speed for up to %d s"
-                        .formatted(seen.title(), Math.round(limit)));
-    }
-
-    private boolean mayBeConfirmedNow(Finding seen) {
-        return confirmations.size() < (pool.startsCheaply() ? 2 : 1)
-                && (seen.kind() == FindingKind.STALL
-                        || confirmations.stream().noneMatch(one -> one.suspicion.explains(seen)));
     }
 
     /** Returns the reported finding that is another case of this one, or null. */
@@ -282,19 +301,14 @@ public final class Triage {
         };
     }
 
+    /**
+     * @param budget after it, only those repetitions start on which the verdict depends
+     */
     public void advanceConfirmations(Deadline budget) throws IOException {
-        confirmNext(budget);
-        for (RealTimeConfirmation one : List.copyOf(confirmations)) {
-            if (one.advance()) {
-                confirmations.remove(one);
-                Finding sure = one.confirmed();
-                if (sure != null) {
-                    addCertain(sure);
-                } else {
-                    unconfirmed.put(one.suspicion.kind(), one.unconfirmed());
-                }
-            }
+        if (certain.isEmpty()) {
+            suspicions.startNext(budget, this::isNews);
         }
+        suspicions.advance();
     }
 
     /** Returns a finding that counts and is not reported yet, or null. */
@@ -328,14 +342,34 @@ public final class Triage {
         present = sure;
         hasRecurred = certain.stream().anyMatch(sure::isSame);
         try {
+            List<RunResult> earlier = sightings.strays();
             Finding best = distinct(sure, room);
             if (best != null) {
                 count(best, sure, hasBegun);
             }
+            settleReplays(sure, earlier);
             return best;
         } finally {
             present = null;
             announced.remove(sure);
+        }
+    }
+
+    /**
+     * Decides about the runs that have shrunk a violation. Beside a finding, they need no report of
+     * their own. Otherwise that violation was accepted, and only those stay that have shown
+     * something else.
+     */
+    private void settleReplays(Finding sure, List<RunResult> earlierStrays) {
+        for (RunResult run : sightings.strays()) {
+            if (earlierStrays.contains(run)) {
+                continue;
+            }
+            if (!findings.isEmpty()) {
+                sightings.claim(run);
+            } else if (sure.run().signatures().containsAll(run.signatures())) {
+                sightings.dismiss(run, Dismissal.ACCEPTED);
+            }
         }
     }
 
@@ -397,6 +431,8 @@ public final class Triage {
         AcceptedFinding covering = look == null ? null : shrunk.add(look, best.run().folder());
         if (covering != null) {
             accept(covering, best);
+            sightings.dismiss(sure.run(), Dismissal.ACCEPTED);
+            sightings.dismiss(best.run(), Dismissal.ACCEPTED);
             return null;
         }
         // Shrinking may have lost a new bug, and found the accepted one.
@@ -512,15 +548,22 @@ public final class Triage {
     }
 
     public boolean isConfirming() {
-        return !confirmations.isEmpty() || !suspicions.isEmpty();
+        return suspicions.isBusy();
+    }
+
+    /** Returns whether only a repetition can tell if the search has found anything. */
+    public boolean awaitsVerdict() {
+        return findings.isEmpty() && suspicions.decidesVerdict();
     }
 
     /** A lease that fast clocks break would otherwise end every cluster. */
     public boolean endsRunsAtWrongAnswers() {
-        WarmSearchResults.Unconfirmed read = unconfirmed.get(FindingKind.STALE_READ);
-        return read == null
-                || !read.suspicion().preconditions().isEmpty()
-                || waived.contains(Promise.FRESH_READS);
+        return waived.contains(Promise.FRESH_READS)
+                || suspicions.unconfirmed().stream()
+                        .map(WarmSearchResults.Unconfirmed::suspicion)
+                        .noneMatch(read ->
+                                read.kind() == FindingKind.STALE_READ
+                                        && read.preconditions().isEmpty());
     }
 
     public Set<Promise> waived() {
@@ -536,7 +579,7 @@ public final class Triage {
     }
 
     public List<WarmSearchResults.Unconfirmed> unconfirmed() {
-        return unconfirmed.values().stream()
+        return suspicions.unconfirmed().stream()
                 .filter(one ->
                         findings.stream().noneMatch(sure -> sure.kind() == one.suspicion().kind()))
                 .toList();
@@ -545,10 +588,7 @@ public final class Triage {
     /** Returns the runs that may still become part of the result. */
     public Stream<RunResult> undecided() {
         return Stream.concat(
-                        Stream.concat(certain.stream(), suspicions.stream()),
-                        confirmations.stream()
-                                .flatMap(one -> Stream.of(one.suspicion, one.confirmed())))
-                .filter(Objects::nonNull)
-                .map(Finding::run);
+                Stream.concat(certain.stream(), suspicions.undecided()).map(Finding::run),
+                sightings.strays().stream());
     }
 }

@@ -52,6 +52,14 @@ public enum OptionalStoreFeature {
         return all;
     }
 
+    /**
+     * Returns whether the client has declared it, so that it must work. Large values are the lab's
+     * own idea.
+     */
+    public boolean isDeclared() {
+        return this != LARGE_VALUES;
+    }
+
     public boolean isOfWorkload() {
         return !option.isEmpty();
     }

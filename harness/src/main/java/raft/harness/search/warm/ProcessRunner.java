@@ -45,7 +45,7 @@ import java.util.function.Consumer;
  * ProgramProfile}.
  */
 public final class ProcessRunner implements VirtualTimeRunner {
-    private static final Duration CHECK_TIME = Duration.ofSeconds(10);
+    private static final Duration CHECK_TIME = Duration.ofSeconds(30);
 
     private final Subject subject;
     private final Path root;

@@ -53,7 +53,7 @@ public enum FileFormat {
     SEARCH(1),
     SEARCH_LINES(1),
     FINDING_LINES(1),
-    KEPT_FINDING(1),
+    KEPT_FINDING(2),
     OUTLINE_POSITION(2),
     TRIAL_LINES(1),
     SHRUNK_LINES(1);

@@ -209,6 +209,11 @@ public final class LocalPlaces extends Places {
     }
 
     @Override
+    boolean hasMetLimit(List<Exit> exits) {
+        return hosts.hasMetLimit(exits);
+    }
+
+    @Override
     public void close() {
         hosts.close();
     }

@@ -36,6 +36,9 @@ public abstract sealed class Places implements AutoCloseable permits LocalPlaces
     /** Adds the limits of the lab that nodes have met. */
     abstract ClusterReport withHindrances(ClusterReport report, List<Exit> exits);
 
+    /** Returns whether a node is known to have met such a limit. */
+    abstract boolean hasMetLimit(List<Exit> exits);
+
     @Override
     public abstract void close();
 }

@@ -310,6 +310,11 @@ public final class SandboxPlaces extends Places {
     }
 
     @Override
+    boolean hasMetLimit(List<Exit> exits) {
+        return hindrances.values().stream().anyMatch(node -> node.isMet(exits));
+    }
+
+    @Override
     public void close() {
         sandbox.close();
     }

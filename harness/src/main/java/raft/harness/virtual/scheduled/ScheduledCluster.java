@@ -118,6 +118,11 @@ public final class ScheduledCluster extends HostCluster {
     }
 
     @Override
+    public boolean isHindered() {
+        return super.isHindered() || hosts.places().hasMetLimit(exits());
+    }
+
+    @Override
     public void close() {
         hosts.stop();
         super.close();

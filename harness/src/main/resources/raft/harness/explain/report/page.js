@@ -7,7 +7,6 @@
 
   // ---- Runs ----
   if ($("list")) {
-    for (const run of D.runs) if (run.incomplete) run.verdict = "incomplete";
     const body = $("list").tBodies[0], word = v => D.verdictNames[v];
     const text = D.runs.map(r => [r.name, r.verdict, r.cluster, r.workload, r.faults.join(","), r.plantedBug || "", r.image || "", r.seed, r.why, r.nodes + " nodes"].join(" ").toLowerCase());
     for (const v of [...new Set(D.runs.map(r => r.verdict))].sort()) $("verdict").append(el("option", { value: v }, word(v)));

@@ -13,6 +13,7 @@ import raft.client.Reply;
 import raft.client.Request;
 import raft.harness.clients.protocol.ScriptedNode.Step;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.ImpossibleRequestException;
 import raft.harness.system.network.ClientNetwork;
 
 import java.io.IOException;

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.explain.why.StaleReader;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
@@ -20,12 +24,17 @@ import raft.harness.search.kept.Cause;
 import raft.harness.search.kept.FaultNeed;
 import raft.harness.search.kept.KeptFinding;
 import raft.harness.search.kept.KeptFindings;
+import raft.harness.search.kept.Violation;
 import raft.harness.subject.Subject;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -73,7 +82,7 @@ final class AcceptedSeedsTest {
         options.count = 2;
         options.time = Duration.ofSeconds(3);
         options.shrinking = shrinking;
-        return Search.run(subject, options.build(subject), new Transcript());
+        return Search.run(subject, options.build(subject), new Transcript(), new CommandRecord());
     }
 
     @Test
@@ -102,6 +111,51 @@ final class AcceptedSeedsTest {
         assertThat(kept().covering(failedRun)).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"LEADER, true", "FOLLOWER, false"})
+    void aReadAtAFollowerIsNotOneAtALeader(StaleReader reader, boolean isSame) {
+        var atLeader =
+                new KeptFinding(
+                        "",
+                        "",
+                        null,
+                        found.nodes(),
+                        found.symptoms(),
+                        found.cause(),
+                        Set.of(StaleReader.LEADER),
+                        found.needs(),
+                        null,
+                        found.scenario());
+        var violation =
+                new Violation(
+                        failedRun,
+                        found.nodes(),
+                        found.symptoms(),
+                        found.cause(),
+                        Set.of(reader),
+                        List.of());
+
+        assertThat(atLeader.isDiagnosedIn(violation)).isEqualTo(isSame);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"leader, LEADER", "not-leader, FOLLOWER"})
+    void anOlderFileGetsTheRoleAtWhichItsFaultsAim(String target, StaleReader expected)
+            throws Exception {
+        accept(found, null);
+        var file = (ObjectNode) JsonMapper.shared().readTree(kept().file(NAME));
+        file.put("schema", 1).remove(List.of("readers", "scenario"));
+        ((ObjectNode) file.path("symptoms").path(0)).put("kind", "stale-read");
+        file.putObject("plan")
+                .putArray("faults")
+                .addObject()
+                .put("kind", "partition-one")
+                .put("target", target);
+        Files.writeString(kept().file(NAME), file.toString());
+
+        assertThat(kept().named(NAME).readers()).containsExactly(expected);
+    }
+
     @Test
     void itFailsIfTheFaultsDiffer() throws Exception {
         accept(foundWith(found.cause(), Set.of(FaultNeed.MAINTENANCE)), null);
@@ -124,6 +178,7 @@ final class AcceptedSeedsTest {
                 found.nodes(),
                 found.symptoms(),
                 cause,
+                found.readers(),
                 new TreeSet<>(needs),
                 found.plan(),
                 found.scenario());

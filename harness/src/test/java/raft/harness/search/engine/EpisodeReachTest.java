@@ -15,6 +15,7 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FaultCounts;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.ScenarioGenerator;
@@ -88,7 +89,7 @@ final class EpisodeReachTest {
                             Set.of(),
                             _ -> false,
                             SearchBudget.fixed(Deadline.after(Duration.ofHours(1))),
-                            new SupportedStoreFeatures(options, _ -> {}),
+                            new SupportedStoreFeatures(options, new CommandRecord(), _ -> {}),
                             ExecutionMode.REAL);
             var progress =
                     new EpisodeSelectionInputs(

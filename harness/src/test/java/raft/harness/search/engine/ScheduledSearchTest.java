@@ -13,6 +13,7 @@ import raft.harness.cluster.ExecutionMode;
 import raft.harness.explain.why.ReplayExperiment;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -42,6 +43,7 @@ import java.util.function.BiConsumer;
 @Tag("slow")
 final class ScheduledSearchTest {
     @TempDir private Path root;
+    private CommandRecord record;
     private final Transcript transcript = new Transcript();
     private FakeRunner real;
     private FakeScheduler scheduler;
@@ -57,6 +59,7 @@ final class ScheduledSearchTest {
         options.namesSeed = true;
         options.failsFast = true;
         options.shrinking = Duration.ofHours(1);
+        record = new CommandRecord();
         try (var loop =
                 new WarmClusterLoop(
                         real,
@@ -64,7 +67,8 @@ final class ScheduledSearchTest {
                         3,
                         options.build(List.of(), Set.of()),
                         CampaignFolder.create(root, 1, Instant.EPOCH),
-                        transcript)) {
+                        transcript,
+                        record)) {
             loop.generate(Deadline.NEVER);
             return loop.clusters();
         }
@@ -156,7 +160,7 @@ final class ScheduledSearchTest {
                     }
                 });
 
-        assertThat(results.verdict().outcome()).isEqualTo(Outcome.VIOLATION);
+        assertThat(record.outcome()).isEqualTo(Outcome.VIOLATION);
         assertThat(results.findings().getFirst().failedCount()).isZero();
         assertThat(transcript.lines).anyMatch(line -> line.contains("may not repeat"));
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.coverage.Coverage;
@@ -70,7 +71,8 @@ final class SearchTest {
                     public boolean trusts(Path file) {
                         return isTrusted;
                     }
-                });
+                },
+                new CommandRecord());
     }
 
     private Subject withMajority(String majority) throws Exception {

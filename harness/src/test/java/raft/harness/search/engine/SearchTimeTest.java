@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.cluster.ExecutionMode;
 import raft.harness.faults.FaultKind;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.search.CampaignFolder;
@@ -44,6 +45,7 @@ import java.util.function.BiConsumer;
 final class SearchTimeTest {
 
     @TempDir private Path root;
+    private CommandRecord record;
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final SearchListener listener =
@@ -76,6 +78,7 @@ final class SearchTimeTest {
             throws Exception {
         lines.clear();
         scheduler = new FakeScheduler(runs, bugs);
+        record = new CommandRecord();
         try (var loop =
                 new WarmClusterLoop(
                         new FakeRunner(runs, (_, _) -> {}),
@@ -83,7 +86,8 @@ final class SearchTimeTest {
                         3,
                         options.build(List.of(), Set.of()),
                         CampaignFolder.create(root, 1, Instant.EPOCH),
-                        listener)) {
+                        listener,
+                        record)) {
             loop.generate(Deadline.NEVER);
             return loop.clusters();
         }
@@ -194,7 +198,8 @@ final class SearchTimeTest {
                     }
                 });
 
-        assertThat(results.verdict().outcome()).isEqualTo(Outcome.VIOLATION);
+        assertThat(results.findings()).hasSize(1);
+        assertThat(record.outcome()).isEqualTo(Outcome.VIOLATION);
     }
 
     @Test

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.explain.report.ReportPage;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.search.CampaignFolder;
@@ -56,7 +57,7 @@ final class SeedSearchTest {
         options.shrinking = Duration.ZERO;
         choices.accept(options);
         transcript = new Transcript();
-        return Search.run(subject, options.build(subject), transcript);
+        return Search.run(subject, options.build(subject), transcript, new CommandRecord());
     }
 
     @Test
@@ -154,7 +155,8 @@ final class SeedSearchTest {
         }
 
         try (var folders = new ShardFolders(parts)) {
-            SearchResult merged = CampaignFolder.merge(project.resolve("merged"), folders);
+            SearchResult merged =
+                    CampaignFolder.merge(project.resolve("merged"), folders, new CommandRecord());
 
             assertThat(merged.totals().seedCount()).isEqualTo(2);
             assertThat(merged.missing()).containsExactly(new Shard(3, 3));

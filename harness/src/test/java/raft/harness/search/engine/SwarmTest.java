@@ -14,6 +14,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.PlannedFault;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FaultCounts;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
@@ -40,6 +41,7 @@ import java.util.stream.LongStream;
 final class SwarmTest {
     @TempDir private Path root;
     private final List<String> notices = new ArrayList<>();
+    private final CommandRecord record = new CommandRecord();
 
     /**
      * Returns the scenarios that a search plays.
@@ -59,7 +61,7 @@ final class SwarmTest {
                         new OutlinePosition(1, 1, 1, Map.of()),
                         true);
         var rota = new ClusterShapeRotation(0);
-        var supportedStoreFeatures = new SupportedStoreFeatures(options, notices::add);
+        var supportedStoreFeatures = new SupportedStoreFeatures(options, record, notices::add);
         List<Scenario> played = new ArrayList<>();
         for (var shape = rota.first(); agenda.hasNextStorm(); shape = rota.next()) {
             var feed =
@@ -102,7 +104,7 @@ final class SwarmTest {
                 feed.recorded(write(Value.NIL, fails == OptionalStoreFeature.DELETES));
             }
             if (feed.trial != null) {
-                supportedStoreFeatures.leaveOut(feed.trial);
+                supportedStoreFeatures.failed(feed.trial, List.of(), false);
             }
         }
         return played;
@@ -196,6 +198,18 @@ final class SwarmTest {
                 .singleElement()
                 .satisfies(trial -> assertThat(trial.plan().faults()).isEmpty());
         assertThat(notices).singleElement().asString().contains("leaves out values of 100 kB");
+        assertThat(record.objections()).isEmpty();
+    }
+
+    @Test
+    void aDeclaredIngredientThatFailsItsTrialsIsOwed() {
+        assertThat(search(20, OptionalStoreFeature.DELETES, 0))
+                .filteredOn(one -> one.workload().contains("deletes="))
+                .hasSize(3);
+        assertThat(record.reasons())
+                .singleElement()
+                .asString()
+                .startsWith("the client declares deletes");
     }
 
     @Test

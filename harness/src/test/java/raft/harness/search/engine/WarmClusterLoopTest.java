@@ -8,13 +8,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.faults.ClientPattern;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Promise;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.FindingKind;
+import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.judge.Rule;
@@ -61,6 +65,7 @@ final class WarmClusterLoopTest {
     @TempDir private Path root;
     private final List<Finding> printed = new ArrayList<>();
     private FakeRunner runner;
+    private CommandRecord record;
     private boolean stopsAtFirstLine;
 
     @BeforeEach
@@ -108,6 +113,7 @@ final class WarmClusterLoopTest {
         options.jobs = 1;
         options.shrinking = Duration.ofHours(1);
         options.failsFast = count == Integer.MAX_VALUE;
+        record = new CommandRecord();
         try (var loop =
                 new WarmClusterLoop(
                         nodes,
@@ -115,8 +121,10 @@ final class WarmClusterLoopTest {
                         3,
                         options.build(List.of(), Set.of()),
                         CampaignFolder.create(root, 1, Instant.EPOCH),
-                        new Listener())) {
+                        new Listener(),
+                        record)) {
             loop.generate(Deadline.after(budget));
+            record.end();
             return loop.clusters();
         }
     }
@@ -135,7 +143,14 @@ final class WarmClusterLoopTest {
         Deadline far = Deadline.after(Duration.ofHours(1));
         CampaignFolder search = CampaignFolder.newestFirst(root).getFirst();
         try (var loop =
-                new WarmClusterLoop(nodes, null, 3, usualOptions(), search, new Listener())) {
+                new WarmClusterLoop(
+                        nodes,
+                        null,
+                        3,
+                        usualOptions(),
+                        search,
+                        new Listener(),
+                        new CommandRecord())) {
             return new ReplayResultWording(loop.retry(saved, far, far)).inSearch();
         }
     }
@@ -174,7 +189,79 @@ final class WarmClusterLoopTest {
 
             assertThat(totals.findings()).isEmpty();
             assertThat(totals.unconfirmed()).hasSize(1);
+            assertThat(record.outcome()).isEqualTo(Outcome.VALID);
         }
+    }
+
+    @Test
+    void aSuspicionThatNoRepetitionHasRefutedIsNotValid() throws Exception {
+        WarmSearchResults totals =
+                search((run, results) -> {
+                    if (!run.isFast()) {
+                        results.withArray("gates")
+                                .addObject()
+                                .put("name", "final-reads")
+                                .put("passed", false);
+                    } else if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                        readsStale(results);
+                    }
+                });
+
+        assertThat(totals.findings()).isEmpty();
+        assertThat(totals.unconfirmed()).noneMatch(WarmSearchResults.Unconfirmed::isRefuted);
+        assertThat(record.outcome()).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    @Test
+    void anotherViolationOfARepetitionCounts() throws Exception {
+        WarmSearchResults totals =
+                search((run, results) -> {
+                    if (!run.isFast()) {
+                        breaks(Rules.ONE_VOTE, results);
+                    } else if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                        readsStale(results);
+                    }
+                });
+
+        assertThat(totals.findings()).extracting(Finding::rule).contains(Rules.ONE_VOTE.name());
+        assertThat(record.outcome()).isEqualTo(Outcome.VIOLATION);
+    }
+
+    @Test
+    void aClusterWhoseCheckHasGivenUpIsNotValid() throws Exception {
+        search((run, results) -> {
+            if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                results.put("verdict", "unknown").put("linearizability", "unknown");
+            }
+        });
+
+        assertThat(record.outcome()).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    @Test
+    void aClusterThatFailsAfterItsStartIsAnError() throws Exception {
+        search((run, results) -> {
+            if (run.has(FaultKind.PACKETS_LATE_OUT) && run.faultCount() > 10) {
+                results.put("verdict", "error").withArray("reasons").add("the disk is full");
+            }
+        });
+
+        assertThat(record.outcome()).isEqualTo(Outcome.ERROR);
+        assertThat(record.reasons()).containsExactly("a cluster failed: the disk is full");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, INSUFFICIENT_EVIDENCE", "true, VALID"})
+    void aKindOfChangeMustSucceedOnSomeCluster(boolean succeedsOnce, Outcome expected)
+            throws Exception {
+        search((_, results) ->
+                results.withArray("gates")
+                        .addObject()
+                        .put("name", "add_member-succeeded")
+                        .put("words", "add_member never succeeded")
+                        .put("passed", succeedsOnce && runner.runs.size() == 1));
+
+        assertThat(record.outcome()).isEqualTo(expected);
     }
 
     @Test
@@ -419,7 +506,8 @@ final class WarmClusterLoopTest {
                         return 0.001;
                     }
                 };
-        assertThat(search(hanging, 6, Duration.ofMillis(200)).verdict().isInconclusive()).isTrue();
+        search(hanging, 6, Duration.ofMillis(200));
+        assertThat(record.outcome()).isEqualTo(Outcome.INSUFFICIENT_EVIDENCE);
     }
 
     @Test

@@ -126,7 +126,7 @@ final class NightMergeTest {
         }
         NightSummary merged = merge("machine3", "machine1", "machine2");
         assertThat(merged.line()).isEqualTo(one.line()).startsWith("8 of 8 combinations tested; 4");
-        assertThat(merged.exitStatus()).isEqualTo(1);
+        assertThat(merged.outcome().exitStatus()).isEqualTo(1);
         assertThat(merged.runs()).isEqualTo(16);
         for (String name : List.of("junit.xml", "progress.jsonl")) {
             assertThat(file("merged", merged, name)).isEqualTo(file("one", one, name));
@@ -147,12 +147,12 @@ final class NightMergeTest {
         NightSummary merged = merge("machine1", "machine2");
         assertThat(merged.missing()).containsExactly(new Shard(2, 3), new Shard(3, 3));
         assertThat(merged.advice()).startsWith("Missing or unfinished shards: 2/3, 3/3.");
-        assertThat(merged.exitStatus()).isEqualTo(2);
+        assertThat(merged.outcome().exitStatus()).isEqualTo(2);
         assertThat(file("merged", merged, "index.html")).contains("unfinished shards: 2/3, 3/3");
         shard("machine2-again", new Shard(2, 3));
         shard("machine3", new Shard(3, 3));
         NightSummary whole = merge("machine1", "machine2", "machine2-again", "machine3");
-        assertThat(whole.exitStatus()).isZero();
+        assertThat(whole.outcome().exitStatus()).isZero();
         assertThat(whole.runs()).as("no test counts twice").isEqualTo(16);
     }
 

@@ -94,7 +94,7 @@ final class NightTest {
                     @Override
                     public void starts(Night.Now now, NightSummary soFar) {
                         running.add(now.toString());
-                        standing.add(soFar.exitStatus());
+                        standing.add(soFar.outcome().exitStatus());
                     }
 
                     @Override
@@ -142,7 +142,7 @@ final class NightTest {
         assertThat(summary.counts()).containsEntry("valid", 4).containsEntry("error", 4);
         assertThat(summary.canary()).isEqualTo("found");
         assertThat(summary.verdict()).isEqualTo("error");
-        assertThat(summary.exitStatus()).isEqualTo(255);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(255);
         Path night = root.resolve("nightly").resolve(summary.night());
         assertThat(Files.readString(night.resolve("index.html")))
                 .contains("<h1>2 new failures, 0 known</h1>", "<b>4 of 4</b>", "commit 1a2b3c4")
@@ -216,7 +216,7 @@ final class NightTest {
                             return new Night.Finished(results("valid"), 0);
                         });
         assertThat(summary.line()).startsWith("1 of 4 combinations tested; 0 new failures");
-        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(2);
         assertThat(summary.advice()).startsWith("Most combinations").contains("--budget");
         Path night = root.resolve("nightly").resolve(summary.night());
         assertThat(Files.readString(night.resolve("index.html")))
@@ -292,10 +292,10 @@ final class NightTest {
                             return new Night.Finished(results(verdict), 0);
                         });
         assertThat(summary.finished()).isFalse();
-        assertThat(summary.exitStatus()).isEqualTo(1);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(1);
         assertThat(standing).containsExactly(2, 2, 255, 1);
         standing.clear();
-        assertThat(run(options).exitStatus())
+        assertThat(run(options).outcome().exitStatus())
                 .as("a violation from before the stop still counts")
                 .isEqualTo(1);
     }
@@ -329,7 +329,7 @@ final class NightTest {
                         options("C6", 1),
                         (arguments, log, limit) -> new Night.Finished(results("valid"), 0));
         assertThat(summary.canary()).isEqualTo("missed");
-        assertThat(summary.exitStatus()).isEqualTo(255);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(255);
         assertThat(printed.stream().filter(NightRun::isCanary)).hasSize(3);
     }
 
@@ -360,7 +360,7 @@ final class NightTest {
                 .containsExactly("C6", "L1", "L1", "L1");
         assertThat(summary.canary()).isEqualTo("missed");
         assertThat(summary.problems()).hasSize(1).allMatch(p -> p.contains("L1 was not found"));
-        assertThat(summary.exitStatus()).isEqualTo(255);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(255);
     }
 
     @Test
@@ -393,7 +393,7 @@ final class NightTest {
                             }
                             return new Night.Finished(results("violation"), 1);
                         });
-        assertThat(summary.exitStatus()).isEqualTo(1);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(1);
         assertThat(summary.counts()).containsEntry("error", 2).containsEntry("violation", 2);
     }
 

@@ -138,12 +138,12 @@ final class NightTrustTest {
                                                 : VALID,
                                         0));
 
-        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(2);
         assertThat(folder.resolve("junit.xml"))
                 .content()
                 .contains(
                         "errors=\"1\"",
-                        "3 of 6 tests were inconclusive",
+                        "1 of 4 tests was inconclusive",
                         "Still undecided: Set workload");
     }
 
@@ -216,7 +216,7 @@ final class NightTrustTest {
                         });
 
         assertThat(summary.newFailures()).isZero();
-        assertThat(summary.exitStatus()).isNotZero();
+        assertThat(summary.outcome().exitStatus()).isNotZero();
         assertThat(summary.advice()).contains("The budget ended during the test");
         assertThat(folder.resolve("runs/register/cut")).doesNotExist();
     }
@@ -317,7 +317,7 @@ final class NightTrustTest {
 
         NightSummary summary = searches(1, (arguments, _, _) -> crash(arguments, "here"));
 
-        assertThat(summary.exitStatus()).isEqualTo(1);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(1);
         assertThat(summary.line()).contains("1 new failure, 0 known; 1 came back");
         assertThat(folder.resolve("index.html"))
                 .content()
@@ -335,7 +335,7 @@ final class NightTrustTest {
 
         NightSummary summary = night(1, (_, _, _) -> new Night.Finished(accepted, 0));
 
-        assertThat(summary.exitStatus()).isZero();
+        assertThat(summary.outcome().exitStatus()).isZero();
         assertThat(summary.unusedAcceptances()).containsExactly(acceptances.getLast());
         assertThat(folder.resolve("junit.xml"))
                 .content()
@@ -367,7 +367,7 @@ final class NightTrustTest {
                         });
 
         assertThat(summary.operations()).isEqualTo(10_260);
-        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(2);
         assertThat(folder.resolve("runs/register/cut")).exists();
     }
 

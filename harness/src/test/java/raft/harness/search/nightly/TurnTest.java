@@ -117,7 +117,10 @@ final class TurnTest implements Turn.Clock {
         NightRun run =
                 turn((arguments, _, _) ->
                         new FakeSearch(arguments)
-                                .ended("{\"shortfall\":\"too few elections\"}", 2));
+                                .ended(
+                                        "{\"verdict\":\"insufficient-evidence\",\"shortfall\":\"too"
+                                                + " few elections\"}",
+                                        2));
 
         assertThat(run.isInconclusive()).isTrue();
         assertThat(run.why()).isEqualTo("too few elections");

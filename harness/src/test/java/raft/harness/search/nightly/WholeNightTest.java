@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.judge.Gate;
+import raft.harness.judge.Outcome;
 import raft.harness.search.shards.Shard;
 
 import java.nio.file.Path;
@@ -97,7 +99,7 @@ final class WholeNightTest {
 
     @Test
     void inconclusiveTestIsRepeatedWithAnotherSeedAndListed() throws Exception {
-        assertThat(night(LACKS_RAFT, PROVES_RAFT, VALID).exitStatus()).isZero();
+        assertThat(night(LACKS_RAFT, PROVES_RAFT, VALID).outcome().exitStatus()).isZero();
 
         assertThat(ended.get(1).cell()).isEqualTo(ended.get(0).cell());
         assertThat(ended.get(1).seed()).isNotEqualTo(ended.get(0).seed());
@@ -111,14 +113,15 @@ final class WholeNightTest {
 
     @Test
     void anotherCombinationCanProveTheFamily() throws Exception {
-        assertThat(night(LACKS_RAFT, LACKS_RAFT, LACKS_RAFT, PROVES_RAFT).exitStatus()).isZero();
+        assertThat(night(LACKS_RAFT, LACKS_RAFT, LACKS_RAFT, PROVES_RAFT).outcome().exitStatus())
+                .isZero();
     }
 
     @Test
     void familyThatNoTestProvesMakesTheNightInconclusive() throws Exception {
         NightSummary summary = night(LACKS_RAFT, LACKS_RAFT, LACKS_RAFT, VALID);
 
-        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(2);
         assertThat(summary.neverProven()).isEqualTo(Map.of("sim", Set.of("raft")));
     }
 
@@ -132,18 +135,31 @@ final class WholeNightTest {
 
         NightSummary summary = night(stuck, unhealed, stuck, PROVES_RAFT);
 
-        assertThat(summary.exitStatus()).isEqualTo(2);
+        assertThat(summary.outcome().exitStatus()).isEqualTo(2);
         assertThat(summary.undecided()).containsExactly(ended.getFirst().cell());
     }
 
     @Test
-    void violationIsNeverRetriedAway() throws Exception {
-        assertThat(night(LACKS_RAFT, VIOLATION, PROVES_RAFT).exitStatus()).isEqualTo(1);
+    void anotherSeedErasesNoStall() throws Exception {
+        String stalled = inconclusive(Gate.DOUBTFUL_STALL.name(), "\"untestedFaults\":[]");
 
-        searches.addAll(List.of("{\"shortfall\":\"a seed failed\",\"failures\":1}", "{}", "{}"));
-        assertThat(night(VALID, VALID, VALID).exitStatus()).isEqualTo(2);
-        searches.addAll(List.of("{\"shortfall\":\"too short\"}", "{}", "{}"));
-        assertThat(night(VALID, VALID, VALID).exitStatus()).isZero();
+        assertThat(night(stalled, VALID).outcome().exitStatus()).isEqualTo(2);
+    }
+
+    @Test
+    void violationIsNeverRetriedAway() throws Exception {
+        assertThat(night(LACKS_RAFT, VIOLATION, PROVES_RAFT).outcome().exitStatus()).isEqualTo(1);
+
+        searches.addAll(List.of("{\"verdict\":\"violation\",\"failures\":1}", "{}"));
+        assertThat(night(VALID, VALID).outcome()).isEqualTo(Outcome.VIOLATION);
+
+        searches.addAll(List.of("{\"verdict\":\"error\"}", "{}"));
+        assertThat(night(VALID, VALID).outcome()).isEqualTo(Outcome.ERROR);
+
+        searches.addAll(List.of("{\"verdict\":\"unknown\"}", "{}"));
+        assertThat(night(VALID, VALID).outcome()).isEqualTo(Outcome.UNKNOWN);
+        searches.addAll(List.of("{\"verdict\":\"insufficient-evidence\"}", "{}", "{}"));
+        assertThat(night(VALID, VALID, VALID).outcome().exitStatus()).isZero();
     }
 
     @Test
@@ -163,7 +179,7 @@ final class WholeNightTest {
         stopAfter = Integer.MAX_VALUE;
         program = new ProgramVersion("aaaa", "2");
 
-        assertThat(night(VALID, VALID).exitStatus()).isZero();
+        assertThat(night(VALID, VALID).outcome().exitStatus()).isZero();
     }
 
     @Test
@@ -203,7 +219,7 @@ final class WholeNightTest {
     void validNightSaysWhatItDoesNotCover() throws Exception {
         String withoutLeader = VALID.replace("}}}", "}},\"situations\":{\"restart\":0}}");
 
-        assertThat(night(withoutLeader, withoutLeader).exitStatus()).isZero();
+        assertThat(night(withoutLeader, withoutLeader).outcome().exitStatus()).isZero();
 
         for (String file : List.of("index.html", "junit.xml")) {
             assertThat(folder.resolve(file))

@@ -216,7 +216,7 @@ final class AimedSearchTest {
     }
 
     @Test
-    void anotherSignatureEndsTheSearchAndKeepsItsOrigin() throws Exception {
+    void anotherSignatureStandsWhileTheSearchGoesOnAndKeepsItsOrigin() throws Exception {
         origin =
                 new FindingOrigin(
                         List.of("DoubleVoteAfterRestart"), List.of("kill", "pause"), false, 1);
@@ -235,7 +235,7 @@ final class AimedSearchTest {
         assertThat(new ReplayResultWording(result).lastLine())
                 .isEqualTo("NOT SHOWN: another finding has shown, which may be the same bug.");
         assertThat(result.outcome().exitStatus()).isEqualTo(1);
-        assertThat(nodes.clusters).hasSize(2);
+        assertThat(nodes.clusters).hasSizeGreaterThan(2);
         assertThat(result.origin(result.chief()).episodes())
                 .first()
                 .isEqualTo("DoubleVoteAfterRestart");

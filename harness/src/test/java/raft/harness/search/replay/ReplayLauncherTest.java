@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CommandRecord;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.RequestedSettings;
 import raft.harness.search.SavedFailure;
@@ -20,6 +21,7 @@ import raft.harness.search.SubjectRun;
 import raft.harness.search.TestSubjects;
 import raft.harness.search.Transcript;
 import raft.harness.search.engine.Search;
+import raft.harness.search.kept.KeptFindings;
 import raft.harness.subject.Subject;
 import raft.harness.virtual.sim.ScenarioFile;
 
@@ -48,7 +50,8 @@ final class ReplayLauncherTest {
         options.count = 1;
         options.time = Duration.ofSeconds(2);
         options.shrinking = Duration.ZERO;
-        SearchResult found = Search.run(wrong, options.build(wrong), new Transcript());
+        SearchResult found =
+                Search.run(wrong, options.build(wrong), new Transcript(), new CommandRecord());
         run = found.folder().distinctFindings().getFirst().evidence();
     }
 
@@ -56,7 +59,12 @@ final class ReplayLauncherTest {
         var options =
                 new ReplayOptions(
                         root, SubjectRun.Context.NONE, null, RequestedSettings.NOTHING, 0, null);
-        return ReplayLauncher.run(subject, saved, options, new Transcript());
+        return ReplayLauncher.run(
+                subject,
+                saved,
+                options,
+                new Transcript(),
+                new ReplayLauncher.Judging(new CommandRecord(), KeptFindings.NONE, false));
     }
 
     private SavedFailure copyOf(String name) throws IOException {

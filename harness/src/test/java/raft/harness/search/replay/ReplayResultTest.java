@@ -128,7 +128,7 @@ final class ReplayResultTest {
     void anOldPlanOfAnUnknownProgramPassesButShowsNoFix(int failures, int runs) throws Exception {
         change = ProgramChange.UNKNOWN;
         rate = new FailureRate(failures, runs);
-        assertEnds(replay(ReplayResultTest::passes), ReplayResult.Kind.NOT_SHOWN, 0);
+        assertEnds(replay(ReplayResultTest::passes), ReplayResult.Kind.NOT_SHOWN, 2);
     }
 
     @Test
@@ -137,7 +137,7 @@ final class ReplayResultTest {
 
         ReplayResult result = replay(ReplayResultTest::passes);
 
-        assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 0);
+        assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 2);
         assertThat(result.passCount()).isEqualTo(200);
     }
 
@@ -147,7 +147,7 @@ final class ReplayResultTest {
 
         ReplayResult result = replay(ReplayResultTest::passes);
 
-        assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 0);
+        assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 2);
         assertThat(new ReplayResultWording(result).details())
                 .anyMatch(line -> line.contains("raise --budget"));
     }
@@ -184,7 +184,7 @@ final class ReplayResultTest {
     }
 
     @Test
-    void whatOnlyFastClocksHaveShownAccusesNobody() throws Exception {
+    void whatOnlyFastClocksHaveShownAccusesNobodyButLeavesADoubt() throws Exception {
         ReplayResult result =
                 replay(run ->
                         run.number() == 3
@@ -198,7 +198,33 @@ final class ReplayResultTest {
                                         "")
                                 : passes(run));
 
-        assertEnds(result, ReplayResult.Kind.FIXED, 0);
+        assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 2);
+    }
+
+    @Test
+    void theReplayGoesOnPastAnotherFinding() throws Exception {
+        ReplayResult gone = replay(run -> run.number() == 2 ? fails(run, OTHER) : passes(run));
+        ReplayResult back =
+                replay(run ->
+                        run.number() == 2
+                                ? fails(run, OTHER)
+                                : run.number() == 15 ? fails(run, SAVED) : passes(run));
+
+        assertEnds(gone, ReplayResult.Kind.NOT_SHOWN, 1);
+        assertThat(gone.showsFix()).isTrue();
+        assertEnds(back, ReplayResult.Kind.CAME_BACK, 1);
+    }
+
+    @Test
+    void anErrorInALaterRunIsNoFix() throws Exception {
+        ReplayResult result =
+                replay(run ->
+                        run.number() == 3
+                                ? new ReplayRun(
+                                        run, Outcome.ERROR, List.of(), true, false, null, "no room")
+                                : passes(run));
+
+        assertEnds(result, ReplayResult.Kind.NOT_SHOWN, 255);
     }
 
     @Test

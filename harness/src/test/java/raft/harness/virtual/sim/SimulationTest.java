@@ -126,7 +126,12 @@ final class SimulationTest {
         List<Scenario> steps = new ArrayList<>();
         Scenario small =
                 Shrinker.smallest(
-                        scenario, code, 5, () -> false, (smaller, _) -> steps.add(smaller));
+                        scenario,
+                        code,
+                        5,
+                        () -> false,
+                        (smaller, _) -> steps.add(smaller),
+                        (_, _) -> {});
         assertThat(steps).endsWith(small);
         assertThat(small.plan().faults().size()).isLessThan(scenario.plan().faults().size());
         Path file = folder.resolve("scenario.json");

@@ -3,8 +3,6 @@ package raft.shell.bench;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 
-import tools.jackson.databind.json.JsonMapper;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,9 +45,7 @@ record CheckProcess(double seconds, double megabytes) {
                             + check.exitValue());
         }
         double seconds = (System.nanoTime() - start) / 1e9;
-        if (JsonMapper.shared().readTree(output).path("incomplete").asBoolean(false)) {
-            throw new IOException("the check of '" + file.getFileName() + "' was incomplete");
-        }
+
         return new CheckProcess(seconds, peak);
     }
 }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.clients.program.ProcessGuard;
 import raft.harness.explain.report.Results;
 import raft.harness.explain.report.SavedRun;
+import raft.harness.judge.CommandRecord;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
@@ -176,7 +177,12 @@ final class MistakesBench implements Callable<Integer> {
         options.failsFast = true;
         options.shrinking = Duration.ZERO;
 
-        SearchResult result = Search.run(subject, options.build(subject), new SearchListener() {});
+        SearchResult result =
+                Search.run(
+                        subject,
+                        options.build(subject),
+                        new SearchListener() {},
+                        new CommandRecord());
         if (result.failures().isEmpty()) {
             return "";
         }

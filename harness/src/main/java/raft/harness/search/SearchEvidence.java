@@ -1,13 +1,12 @@
 package raft.harness.search;
 
-import raft.harness.judge.Outcome;
-
 /**
- * The verdict of a {@code WarmClusterLoop}.
+ * Whether a search on warm clusters has tested enough.
  *
  * @param caveat why the search proves little, and what to do; "" if there is nothing to say
  */
-public record SearchVerdict(Outcome outcome, String caveat) {
+public record SearchEvidence(boolean isEnough, String caveat) {
+
     /** One storm usually has more, so only a search that hardly ran stays below this. */
     static final int LEADER_CHANGES_MIN = 10;
 
@@ -17,17 +16,17 @@ public record SearchVerdict(Outcome outcome, String caveat) {
     private static final String MORE_TIME =
             "give it more time (search --budget, nightly --budget and --time-limit)";
 
-    /** Judges a search without a finding. */
-    static SearchVerdict of(
-            SearchOptions options, boolean hasCompleteStorm, boolean sawLeader, long leaderCount) {
+    public static SearchEvidence of(SearchOptions options, SearchStatistics done) {
+        return of(options, done.hasCompleteStorm(), done.sawLeader(), done.leaderCount());
+    }
 
+    static SearchEvidence of(
+            SearchOptions options, boolean hasCompleteStorm, boolean sawLeader, long leaderCount) {
         if (!hasCompleteStorm) {
-            return new SearchVerdict(
-                    Outcome.INSUFFICIENT_EVIDENCE,
-                    "the search finished no fault schedule; " + MORE_TIME);
+            return new SearchEvidence(false, "the search finished no fault schedule; " + MORE_TIME);
         }
         if (leaderCount >= LEADER_CHANGES_MIN) {
-            return new SearchVerdict(Outcome.VALID, "");
+            return new SearchEvidence(true, "");
         }
         if (options.nodes() > 0 && options.nodes() < NODES_MIN) {
             return uncounted("fewer than three nodes cannot replace a leader");
@@ -40,15 +39,11 @@ public record SearchVerdict(Outcome outcome, String caveat) {
                         + LEADER_CHANGES_MIN
                         + " changes of leader, so it proves little; ";
         return options.count() > 0
-                ? new SearchVerdict(Outcome.VALID, tooFew + "raise --count")
-                : new SearchVerdict(Outcome.INSUFFICIENT_EVIDENCE, tooFew + MORE_TIME);
+                ? new SearchEvidence(true, tooFew + "raise --count")
+                : new SearchEvidence(false, tooFew + MORE_TIME);
     }
 
-    private static SearchVerdict uncounted(String why) {
-        return new SearchVerdict(Outcome.VALID, "elections could not be counted, because " + why);
-    }
-
-    public boolean isInconclusive() {
-        return outcome == Outcome.INSUFFICIENT_EVIDENCE;
+    private static SearchEvidence uncounted(String why) {
+        return new SearchEvidence(true, "elections could not be counted, because " + why);
     }
 }

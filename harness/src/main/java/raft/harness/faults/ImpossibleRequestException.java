@@ -1,4 +1,4 @@
-package raft.harness.clients.protocol;
+package raft.harness.faults;
 
 import java.io.IOException;
 
@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class ImpossibleRequestException extends IOException {
     private static final long serialVersionUID = 1;
 
-    ImpossibleRequestException(String message) {
+    public ImpossibleRequestException(String message) {
         super(message);
     }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-final class SearchVerdictTest {
+final class SearchEvidenceTest {
     @ParameterizedTest
     @CsvSource({
         "3, false, 1, true, 10, 0, ''",
@@ -31,14 +31,14 @@ final class SearchVerdictTest {
         asked.nodes = nodes;
         asked.count = hasCount ? 1 : 0;
 
-        SearchVerdict verdict =
-                SearchVerdict.of(
+        SearchEvidence verdict =
+                SearchEvidence.of(
                         asked.build(List.of(), Set.of()),
                         completeStorms > 0,
                         sawLeader,
                         leaderChanges);
-        assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
+
         assertThat(verdict.caveat()).matches(caveat);
-        assertThat(verdict.isInconclusive()).isEqualTo(status != 0);
+        assertThat(verdict.isEnough()).isEqualTo(status == 0);
     }
 }

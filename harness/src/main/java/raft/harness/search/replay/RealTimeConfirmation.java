@@ -1,4 +1,4 @@
-package raft.harness.search.triage;
+package raft.harness.search.replay;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import raft.harness.search.Finding;
 import raft.harness.search.PlanParts;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
-import raft.harness.search.WarmSearchResults;
+import raft.harness.search.SearchListener;
 import raft.harness.search.warm.MeasuredTimers;
 import raft.harness.search.warm.ProcessRunPool;
 
@@ -23,14 +23,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 
 /**
  * Checks whether a violation that showed with fast clocks or in virtual time also shows at normal
  * speed, on new clusters. Such clusters need much time and little of the processor, so they run
  * beside the search, and beside each other if they start cheaply.
  */
-final class RealTimeConfirmation {
+public final class RealTimeConfirmation {
     /** How long the faults of a run may go on. */
     private static final int ELECTIONS = 15;
 
@@ -41,25 +41,22 @@ final class RealTimeConfirmation {
 
     private static final int RUNS_MAX = 3;
 
-    final Finding suspicion;
-    final Deadline deadline;
+    public final Finding suspicion;
+    public final Deadline deadline;
     private final ProcessRunPool pool;
     private final Deque<Scenario> waiting;
     private final List<RunPool.Job> jobs = new ArrayList<>();
     private @Nullable Finding confirmed;
     private boolean wasTried;
     private boolean hasPassed;
-    private final Consumer<Finding> others;
+    private final List<RunResult> failedRuns = new ArrayList<>();
 
     /**
      * @param patience how long the whole plan may go on, for a bug that needs a long past; zero to
      *     try only its last episodes
-     * @param others receives what the runs show instead
      */
-    RealTimeConfirmation(
-            Finding suspicion, ProcessRunPool pool, Duration patience, Consumer<Finding> others)
+    public RealTimeConfirmation(Finding suspicion, ProcessRunPool pool, Duration patience)
             throws IOException {
-        this.others = others;
         this.suspicion = suspicion;
         this.pool = pool;
         long electionMillis = suspicion.run().scenario().plan().electionMillis();
@@ -112,7 +109,7 @@ final class RealTimeConfirmation {
     }
 
     /** Starts the next run if there is room. Returns whether no more runs will matter. */
-    boolean advance() {
+    public boolean advance() {
         jobs.removeIf(job -> !pool.isRunning(job));
         if (confirmed != null || deadline.hasPassed() || (jobs.isEmpty() && waiting.isEmpty())) {
             jobs.forEach(job -> job.handle.abort());
@@ -126,14 +123,30 @@ final class RealTimeConfirmation {
         return false;
     }
 
+    /** Plays all runs that matter, and nothing beside them. */
+    public void await(SearchListener listener, String progress)
+            throws IOException, InterruptedException {
+        while (!advance() && !listener.isStopped()) {
+            listener.progress(progress);
+            pool.poll();
+        }
+        pool.abortAll();
+    }
+
     private void ended(RunResult run) throws IOException {
-        Finding shown = run.wasAborted() ? null : Finding.of(run);
-        wasTried |= run.isComplete();
-        hasPassed |= run.isComplete() && shown == null && !run.wasAborted() && hasAllFaults(run);
-        if (confirmed == null && shown != null && suspicion.isSame(shown)) {
-            confirmed = shown.from(suspicion.origin());
-        } else if (shown != null) {
-            others.accept(shown);
+        Finding shown = Finding.of(run);
+        boolean isClean =
+                run.isComplete()
+                        && !run.wasAborted()
+                        && !suspicion.signature().isAmong(run.signatures())
+                        && !run.mayHide(suspicion.signature());
+        wasTried |= isClean;
+        hasPassed |= isClean && shown == null && hasAllFaults(run);
+        if (shown != null) {
+            failedRuns.add(run);
+        }
+        if (confirmed == null && suspicion.signature().isAmong(run.signatures())) {
+            confirmed = Objects.requireNonNull(shown).from(suspicion.origin());
         }
     }
 
@@ -153,16 +166,22 @@ final class RealTimeConfirmation {
      * Returns whether a run with all the finding's kinds of faults has come to its end without a
      * violation.
      */
-    boolean hasPassed() {
+    public boolean hasPassed() {
         return hasPassed;
     }
 
     /** Returns the finding as a run at true speed has shown it, or null. */
-    @Nullable Finding confirmed() {
+    public @Nullable Finding confirmed() {
         return confirmed;
     }
 
-    WarmSearchResults.Unconfirmed unconfirmed() {
-        return new WarmSearchResults.Unconfirmed(suspicion, wasTried && jobs.isEmpty());
+    /** Returns whether no run has shown the finding, and one has come to its end without it. */
+    public boolean hasRefuted() {
+        return confirmed == null && wasTried;
+    }
+
+    /** Returns the runs with any violation. */
+    List<RunResult> failedRuns() {
+        return failedRuns;
     }
 }
