@@ -100,7 +100,7 @@ public record RunResult(
 
     /** Returns whether the checker has decided the history. */
     public boolean isChecked() {
-        return results.hasCheckedHistory();
+        return Set.of("valid", "violation").contains(results.linearizability());
     }
 
     /** Returns whether the checker has given up, so that the history may hide a violation. */

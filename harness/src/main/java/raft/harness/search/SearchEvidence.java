@@ -16,7 +16,7 @@ public record SearchEvidence(boolean isEnough, String caveat) {
     private static final String MORE_TIME =
             "give it more time (search --budget, nightly --budget and --time-limit)";
 
-    public static SearchEvidence of(SearchOptions options, SearchStatistics done) {
+    static SearchEvidence of(SearchOptions options, SearchStatistics done) {
         return of(options, done.hasCompleteStorm(), done.sawLeader(), done.leaderCount());
     }
 

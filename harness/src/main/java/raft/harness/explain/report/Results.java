@@ -17,7 +17,6 @@ import raft.harness.judge.Overheard;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -109,11 +108,6 @@ public record Results(
         List<GateResult> last =
                 gates.stream().filter(gate -> Gate.isOfFinalPhase(gate.name)).toList();
         return !last.isEmpty() && last.stream().allMatch(GateResult::passed);
-    }
-
-    /** Returns whether the checker has decided the history. */
-    public boolean hasCheckedHistory() {
-        return Set.of(Outcome.VALID.label(), Outcome.VIOLATION.label()).contains(linearizability);
     }
 
     /** Returns the outcome that the run would have without its violations. */

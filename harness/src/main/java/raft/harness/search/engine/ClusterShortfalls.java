@@ -4,7 +4,9 @@ import raft.harness.explain.report.Results;
 import raft.harness.judge.CommandRecord;
 import raft.harness.judge.MemberChanges;
 import raft.harness.judge.Outcome;
+import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
+import raft.harness.search.SearchEvidence;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +45,27 @@ final class ClusterShortfalls {
             } else if (!run.wasAborted()) {
                 owedChanges.computeIfAbsent(gate.name(), _ -> record.owe(gate.words()));
             }
+        }
+    }
+
+    /** Takes a cluster that has ended with an error, after so many episodes. */
+    void addFailure(RunResult run, int episodeCount) {
+        if (episodeCount > 0 || !run.mayHaveFailedByClocks()) {
+            record.add(Outcome.ERROR, "a cluster failed: " + run.trouble());
+        }
+    }
+
+    /**
+     * @param abandonedCount see {@link RunPool#abandonedCount}
+     */
+    void addEnd(SearchEvidence evidence, int abandonedCount) {
+        if (!evidence.isEnough()) {
+            record.add(Outcome.INSUFFICIENT_EVIDENCE, evidence.caveat());
+        }
+        if (abandonedCount > 0) {
+            record.add(
+                    Outcome.UNKNOWN,
+                    "a cluster did not end in time, so it was not judged; search again");
         }
     }
 }

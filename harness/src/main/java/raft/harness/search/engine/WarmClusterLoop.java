@@ -18,7 +18,6 @@ import raft.harness.search.Finding;
 import raft.harness.search.RunPool;
 import raft.harness.search.RunResult;
 import raft.harness.search.SavedFailure;
-import raft.harness.search.SearchEvidence;
 import raft.harness.search.SearchListener;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchStatistics;
@@ -65,7 +64,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
     private static final int FIXED_SIZE = 5;
 
     private final CampaignFolder folder;
-    private final CommandRecord record;
+
     private final ClusterShortfalls shortfalls;
     private final SearchOptions options;
     private final SearchDuration duration;
@@ -150,7 +149,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         this.options = options;
         this.duration = new SearchDuration(options);
         this.folder = folder;
-        this.record = record;
+
         this.shortfalls = new ClusterShortfalls(record);
         this.listener = listener;
         this.pool = new ProcessRunPool(runner, scheduled, listener);
@@ -208,8 +207,8 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             reportFindings();
         } while (triage.awaitsVerdict() && goesOn());
         time.remember();
-        addShortfalls();
         WarmSearchResults result = clusters();
+        shortfalls.addEnd(result.evidence(), pool.abandonedCount());
         if (result.findings().isEmpty()
                 && failuresInARow > 0
                 && (hasGivenUp() || pool.startSeconds() == 0)) {
@@ -240,18 +239,6 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
         triage.advanceConfirmations(confirmationEnd());
         reportFindings();
         pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
-    }
-
-    private void addShortfalls() {
-        SearchEvidence evidence = SearchEvidence.of(options, statistics);
-        record.add(
-                evidence.isEnough() ? Outcome.VALID : Outcome.INSUFFICIENT_EVIDENCE,
-                evidence.caveat());
-        if (pool.abandonedCount() > 0) {
-            record.add(
-                    Outcome.UNKNOWN,
-                    "a cluster did not end in time, so it was not judged; search again");
-        }
     }
 
     @Override
@@ -488,9 +475,7 @@ final class WarmClusterLoop implements SearchLoop, ClusterStartPolicy.Clusters {
             failures.removeLast();
         }
         failures.add(run);
-        if (episodeCount > 0 || !run.mayHaveFailedByClocks()) {
-            record.add(Outcome.ERROR, "a cluster failed: " + run.trouble());
-        }
+        shortfalls.addFailure(run, episodeCount);
     }
 
     private void noteRecurrence(EpisodeFeeder feed, RunResult run, @Nullable Finding known)
